@@ -48,7 +48,8 @@ class PlantedRegionFaultsTest {
                     real.handedOver(),
                     real.retirements(),
                     real.format(),
-                    real.isRecorded())));
+                    real.isRecorded(),
+                    real.rules())));
         }));
     }
 

@@ -1,6 +1,7 @@
 package io.dotkv.cluster.api;
 
 import io.dotkv.cluster.api.layout.Formation;
+import io.dotkv.cluster.api.layout.RuleChoice;
 import io.dotkv.cluster.api.paxos.Accepted;
 import io.dotkv.cluster.api.paxos.AcceptorAnswer;
 import io.dotkv.cluster.api.paxos.AcceptorQuestion;
@@ -136,10 +137,11 @@ public interface ClusterPeer {
      * @param reason why not
      * @param formation what the cluster of the answering node was formed with, if it is in one
      * @param region that of a founder that has promised; empty for none
+     * @param rules what a founder that has promised wants
      */
-    record FormAnswer(boolean accepted, String reason, Optional<Formation> formation, String region) {
+    record FormAnswer(boolean accepted, String reason, Optional<Formation> formation, String region, RuleChoice rules) {
         public FormAnswer(boolean accepted, String reason, Optional<Formation> formation) {
-            this(accepted, reason, formation, "");
+            this(accepted, reason, formation, "", RuleChoice.NONE);
         }
     }
 }

@@ -3,6 +3,7 @@ package io.dotkv.cluster.api;
 import io.dotkv.cluster.api.layout.Formation;
 import io.dotkv.cluster.api.layout.Layout;
 import io.dotkv.cluster.api.layout.RegionReplicas;
+import io.dotkv.cluster.api.layout.RuleChoice;
 import io.dotkv.cluster.api.state.MemberRole;
 import io.dotkv.kernel.NodeId;
 import java.time.Duration;
@@ -70,6 +71,7 @@ public record ClusterSettings(OwnNode own, Forming forming, Detection detection,
      * @param isJoinOnly whether the node never proposes a formation, default false
      * @param regions the replicas in each region of a cluster that this node forms. By default each region has
      *     {@code replicas}
+     * @param rules how this node wants the databases of a new cluster to be partitioned, by default by key
      */
     public record Forming(
             List<String> seeds,
@@ -78,7 +80,8 @@ public record ClusterSettings(OwnNode own, Forming forming, Detection detection,
             int replicas,
             List<String> discovered,
             boolean isJoinOnly,
-            RegionReplicas regions) {
+            RegionReplicas regions,
+            RuleChoice rules) {
         public Forming {
             seeds = List.copyOf(seeds);
             discovered = List.copyOf(discovered);
@@ -94,26 +97,30 @@ public record ClusterSettings(OwnNode own, Forming forming, Detection detection,
 
         /** With seeds that are all addresses. */
         public Forming(List<String> seeds, int expect, int partitions, int replicas) {
-            this(seeds, expect, partitions, replicas, List.of(), false, RegionReplicas.NONE);
+            this(seeds, expect, partitions, replicas, List.of(), false, RegionReplicas.NONE, RuleChoice.NONE);
         }
 
         /** The same where some of the seeds are discovered. */
         public Forming withDiscovered(List<String> some) {
-            return new Forming(seeds, expect, partitions, replicas, some, isJoinOnly, regions);
+            return new Forming(seeds, expect, partitions, replicas, some, isJoinOnly, regions, rules);
         }
 
         /** The same for a node that only joins, or may also form. */
         public Forming withJoinOnly(boolean only) {
-            return new Forming(seeds, expect, partitions, replicas, discovered, only, regions);
+            return new Forming(seeds, expect, partitions, replicas, discovered, only, regions, rules);
         }
 
         /** The same for clusters with another layout. */
         public Forming withLayout(int otherPartitions, int otherReplicas) {
-            return new Forming(seeds, expect, otherPartitions, otherReplicas, discovered, isJoinOnly, regions);
+            return new Forming(seeds, expect, otherPartitions, otherReplicas, discovered, isJoinOnly, regions, rules);
         }
 
         public Forming with(RegionReplicas counts) {
-            return new Forming(seeds, expect, partitions, replicas, discovered, isJoinOnly, counts);
+            return new Forming(seeds, expect, partitions, replicas, discovered, isJoinOnly, counts, rules);
+        }
+
+        public Forming with(RuleChoice choice) {
+            return new Forming(seeds, expect, partitions, replicas, discovered, isJoinOnly, regions, choice);
         }
     }
 

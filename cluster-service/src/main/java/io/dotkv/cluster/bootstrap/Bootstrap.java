@@ -113,7 +113,7 @@ public final class Bootstrap {
 
     private List<BootstrapEffect> commitIfUnanimous() {
         try {
-            if (!formation.commitIfUnanimous()) {
+            if (!formation.commitIfUnanimous(table.lowestFormat())) {
                 return List.of();
             }
         } catch (IllegalArgumentException unfit) {
@@ -166,7 +166,7 @@ public final class Bootstrap {
         if (!answer.accepted()) {
             report.failed(founder.clusterAddress(), answer.reason());
         } else if (!step.commit()) {
-            formation.promised(founder.node(), answer.region(), step.formation());
+            formation.promised(founder.node(), answer, step.formation());
             effects.addAll(commitIfUnanimous());
         }
         return effects;

@@ -4,6 +4,7 @@ import io.dotkv.cluster.api.ClusterPeer.FormAnswer;
 import io.dotkv.cluster.api.ClusterPeer.FormStep;
 import io.dotkv.cluster.api.ClusterSettings;
 import io.dotkv.cluster.api.layout.Formation;
+import io.dotkv.cluster.api.layout.RuleChoice;
 import io.dotkv.cluster.membership.Now;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeId;
@@ -40,6 +41,7 @@ public final class ClusterFormation {
         private final Formation proposal;
         private final TreeSet<NodeId> missing;
         private final Map<NodeId, String> regions = new TreeMap<>();
+        private final Map<NodeId, RuleChoice> choices = new TreeMap<>();
         private long nextSendNanos;
 
         private Attempt(Formation proposal, NodeId self) {
@@ -152,9 +154,10 @@ public final class ClusterFormation {
 
     /** Whether all founders have promised: then the facts are agreed and were taken.
      *
-     * @throws IllegalArgumentException with a sentence, if the regions of the founders do not fit the options
+     * @param format the lowest of the nodes that have met
+     * @throws IllegalArgumentException with a sentence, if the regions or rules of the founders do not fit the options
      */
-    public boolean commitIfUnanimous() {
+    public boolean commitIfUnanimous(int format) {
         Attempt current = attempt;
         if (formation.isPresent() || current == null || !current.missing.isEmpty() || !holdsOwnPromise(current)) {
             return false;
@@ -163,15 +166,18 @@ public final class ClusterFormation {
         List<String> regions = current.proposal.members().stream()
                 .map(founder -> current.regions.getOrDefault(founder, ""))
                 .toList();
-        take(current.proposal.in(regions, settings.forming().regions()));
+        RuleChoice wanted =
+                current.choices.values().stream().reduce(settings.forming().rules(), RuleChoice::merge);
+        take(current.proposal.in(regions, settings.forming().regions()).with(wanted.rulesIn(format)));
         return true;
     }
 
-    /** A founder in this region promised. */
-    public void promised(NodeId founder, String region, Formation proposal) {
+    /** A founder promised. */
+    public void promised(NodeId founder, FormAnswer answer, Formation proposal) {
         if (attempt != null && attempt.proposal.clusterId().equals(proposal.clusterId())) {
             attempt.missing.remove(founder);
-            attempt.regions.put(founder, region);
+            attempt.regions.put(founder, answer.region());
+            attempt.choices.put(founder, answer.rules());
         }
     }
 
@@ -202,7 +208,12 @@ public final class ClusterFormation {
             promises = promises.with(new Promise(
                     step.former(), step.formerInstance(), step.formation().clusterId(), founders));
         }
-        return new FormAnswer(true, "", Optional.empty(), settings.own().region());
+        return new FormAnswer(
+                true,
+                "",
+                Optional.empty(),
+                settings.own().region(),
+                settings.forming().rules());
     }
 
     private static FormAnswer refusal(String reason) {

@@ -9,8 +9,10 @@ import io.dotkv.cluster.api.ClusterPeer.Probe;
 import io.dotkv.cluster.api.ClusterPeer.ProbeAnswer;
 import io.dotkv.cluster.api.Member;
 import io.dotkv.cluster.api.layout.Formation;
+import io.dotkv.cluster.api.layout.RuleChoice;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.PartitionRules;
 import io.dotkv.proto.cluster.v1.ExchangeStateRequest;
 import io.dotkv.proto.cluster.v1.ExchangeStateResponse;
 import io.dotkv.proto.cluster.v1.FormRequest;
@@ -180,7 +182,9 @@ final class ClusterCodec {
         FormResponse.Builder response = FormResponse.newBuilder()
                 .setAccepted(answer.accepted())
                 .setReason(answer.reason())
-                .setRegion(answer.region());
+                .setRegion(answer.region())
+                .setPartitionBy(answer.rules().option())
+                .setDefaultRules(answer.rules().defaults().bits());
         answer.formation().ifPresent(formation -> response.setFormation(encode(formation)));
         return response.build();
     }
@@ -190,15 +194,19 @@ final class ClusterCodec {
                 response.getAccepted(),
                 WireText.reason(response.getReason()),
                 formation(response.hasFormation(), response.getFormation()),
-                RegionCodec.optionalName(response.getRegion()));
+                RegionCodec.optionalName(response.getRegion()),
+                RuleChoice.parse(response.getPartitionBy(), new PartitionRules(response.getDefaultRules())));
     }
 
     static io.dotkv.proto.cluster.v1.Formation encode(Formation formation) {
+        boolean isByKey = formation.rules().equals(PartitionRules.BY_KEY);
         return io.dotkv.proto.cluster.v1.Formation.newBuilder()
                 .setClusterId(formation.clusterId())
                 .setClusterKey(ByteString.copyFrom(formation.clusterKey().array()))
                 .addAllMembers(formation.members().stream().map(NodeId::name).toList())
-                .setPartitions(formation.partitions())
+                .setPartitions(isByKey ? formation.partitions() : 0)
+                .setPartitionsWithRules(isByKey ? 0 : formation.partitions())
+                .setRules(formation.rules().bits())
                 .setReplicas(formation.replicas())
                 .addAllInstances(formation.instances())
                 .addAllRegions(formation.regions().byNode().values())
@@ -217,12 +225,15 @@ final class ClusterCodec {
         List<NodeId> members =
                 formation.getMembersList().stream().map(WireText::node).toList();
         Formation facts = new Formation(
-                formation.getClusterId(),
-                Bytes.wrap(formation.getClusterKey().toByteArray()),
-                members,
-                formation.getInstancesList().stream().map(WireText::instance).toList(),
-                formation.getPartitions(),
-                formation.getReplicas());
+                        formation.getClusterId(),
+                        Bytes.wrap(formation.getClusterKey().toByteArray()),
+                        members,
+                        formation.getInstancesList().stream()
+                                .map(WireText::instance)
+                                .toList(),
+                        formation.getRules() == 0 ? formation.getPartitions() : formation.getPartitionsWithRules(),
+                        formation.getReplicas())
+                .with(new PartitionRules(formation.getRules()));
         return Optional.of(
                 formation.getRegionsCount() == members.size()
                         ? facts.in(formation.getRegionsList(), RegionCodec.decode(formation.getRegionReplicasList()))

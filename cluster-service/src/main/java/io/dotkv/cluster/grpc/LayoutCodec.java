@@ -9,8 +9,10 @@ import io.dotkv.cluster.api.layout.Placement;
 import io.dotkv.cluster.api.layout.RegionReplicas;
 import io.dotkv.cluster.api.state.DepartedMember;
 import io.dotkv.cluster.api.state.MemberRole;
+import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.PartitionRules;
 import io.dotkv.proto.cluster.v1.AwaitedReason;
 import io.dotkv.proto.cluster.v1.ControlMovesResponse;
 import io.dotkv.proto.cluster.v1.GetLayoutResponse;
@@ -36,6 +38,11 @@ final class LayoutCodec {
                         ClusterAdmin.agreementOf(view).state().moves()));
         for (int number = 0; number < layout.partitions(); number++) {
             response.addPartitions(encode(layout, new PartitionId(number)));
+        }
+        if (!layout.rules().equals(PartitionRules.BY_KEY)) {
+            for (int database = 0; database < DatabaseKeys.COUNT; database++) {
+                response.addPartitionBy(layout.rules().of(database).toString());
+            }
         }
         AwaitedMember.of(view, version -> times.of(version, wallMillis))
                 .forEach(awaited -> response.addAwaited(encode(awaited, wallMillis)));

@@ -17,6 +17,7 @@ import io.dotkv.cluster.register.format.RegionsFormat;
 import io.dotkv.cluster.register.format.RegisterFields;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.PartitionRules;
 import io.dotkv.kernel.encoding.ByteReader;
 import io.dotkv.kernel.encoding.ByteWriter;
 import io.dotkv.kernel.encoding.MalformedException;
@@ -73,10 +74,7 @@ record DurableState(
         formation.ifPresent(facts -> writeFormation(writer, facts));
         writeList(writer, promises.words(), DurableState::writePromise);
         writeList(writer, members, DurableState::writeMember);
-        formation
-                .map(Formation::regions)
-                .filter(Regions::isOn)
-                .ifPresent(regions -> RegionsFormat.write(writer, regions));
+        formation.ifPresent(facts -> writeRegionsAndRules(writer, facts));
         return Bytes.wrap(writer.toByteArray());
     }
 
@@ -92,7 +90,7 @@ record DurableState(
                     new Promises(readList(reader, reader.remaining(), DurableState::readPromise)),
                     readList(reader, ClusterPeer.Knowledge.MAX_MEMBERS, DurableState::readMember));
             if (reader.remaining() > 0 && state.formation.isPresent()) {
-                state = state.foundedIn(RegionsFormat.read(reader));
+                state = state.foundedWith(readRegionsAndRules(reader, state.formation.get()));
             }
             reader.expectEnd();
             return state;
@@ -101,9 +99,25 @@ record DurableState(
         }
     }
 
-    private DurableState foundedIn(Regions regions) {
-        return new DurableState(
-                instance, incarnation, boot, formation.map(facts -> facts.with(regions)), promises, members);
+    private DurableState foundedWith(Formation facts) {
+        return new DurableState(instance, incarnation, boot, Optional.of(facts), promises, members);
+    }
+
+    /** Writes only as much as the formation needs, so that the releases without regions or rules can read the rest. */
+    private static void writeRegionsAndRules(ByteWriter writer, Formation facts) {
+        boolean hasRules = !facts.rules().equals(PartitionRules.BY_KEY);
+        if (hasRules || facts.regions().isOn()) {
+            RegionsFormat.write(writer, facts.regions());
+        }
+        if (hasRules) {
+            writer.writeVarint(Integer.toUnsignedLong(facts.rules().bits()));
+        }
+    }
+
+    private static Formation readRegionsAndRules(ByteReader reader, Formation plain) throws MalformedException {
+        Regions regions = RegionsFormat.read(reader);
+        Formation facts = regions.isOn() ? plain.with(regions) : plain;
+        return reader.remaining() > 0 ? facts.with(new PartitionRules((int) reader.readVarint())) : facts;
     }
 
     private static void writeFormation(ByteWriter writer, Formation formation) {

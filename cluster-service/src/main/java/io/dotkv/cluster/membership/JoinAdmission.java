@@ -9,6 +9,7 @@ import io.dotkv.cluster.api.PeerRefusedException.Reason;
 import io.dotkv.cluster.api.state.ClusterState;
 import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.rules.RuleState;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -44,6 +45,20 @@ public final class JoinAdmission {
         checkRival(theirs.sender());
         checkDeparted(theirs.sender());
         checkFormat(theirs.sender());
+        checkRules(theirs.sender());
+    }
+
+    /** Refuses a node that would look for keys in the wrong partitions. */
+    private void checkRules(Member sender) {
+        if (!Feature.PARTITION_RULES.isIn(sender.format())
+                && table.state()
+                        .filter(state -> !state.layout().ruleState().equals(RuleState.NONE))
+                        .isPresent()) {
+            throw new PeerRefusedException(
+                    Reason.DEPARTED,
+                    "the cluster has rules of partitioning, which the release of node " + sender.node()
+                            + " does not know. Upgrade that node");
+        }
     }
 
     /**

@@ -8,6 +8,7 @@ import io.dotkv.cluster.api.layout.Regions;
 import io.dotkv.cluster.api.state.ClusterState;
 import io.dotkv.cluster.api.state.DepartedMember;
 import io.dotkv.cluster.api.state.RegisteredMember;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.NodeId;
 import java.util.Collection;
 import java.util.List;
@@ -249,6 +250,15 @@ public final class MemberTable {
         return members.values().stream()
                 .filter(member -> member.health() == Health.ALIVE)
                 .toList();
+    }
+
+    /** The lowest format of the known nodes that have not left. */
+    public int lowestFormat() {
+        return members.values().stream()
+                .filter(member -> member.health() != Health.LEFT)
+                .mapToInt(Member::format)
+                .min()
+                .orElse(Feature.CURRENT_FORMAT);
     }
 
     public Member own() {

@@ -10,6 +10,7 @@ import io.dotkv.cluster.api.layout.Formation;
 import io.dotkv.cluster.membership.Now;
 import io.dotkv.cluster.membership.RandomChoice;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.SeededRandom;
@@ -241,9 +242,10 @@ class FormingSafetyTest {
             former.forming.take(answer.formation().get());
         }
         if (answer.accepted() && !message.step.commit()) {
-            former.forming.promised(nodes.get(message.from).id, "", message.step.formation());
+            former.forming.promised(
+                    nodes.get(message.from).id, new FormAnswer(true, "", Optional.empty()), message.step.formation());
         }
-        if (former.forming.commitIfUnanimous()) {
+        if (former.forming.commitIfUnanimous(Feature.CURRENT_FORMAT)) {
             FormStep commit = former.forming.commitment().orElseThrow();
             commit.formation().members().forEach(founder -> send(message.to, founder, commit));
         }

@@ -23,7 +23,10 @@ public enum Feature {
     DATABASE_REGIONS(7),
 
     /** Replicas promise epochs, so that a partition has one home at a time. */
-    HOME_EPOCHS(7);
+    HOME_EPOCHS(7),
+
+    /** A database can be partitioned by slot, or as one piece. */
+    PARTITION_RULES(7);
 
     /** The format of this build. No feature and no data folder has a later one. */
     public static final int CURRENT_FORMAT = 7;

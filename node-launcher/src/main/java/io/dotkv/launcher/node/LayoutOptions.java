@@ -7,8 +7,11 @@ import io.dotkv.cli.api.UsageException;
 import io.dotkv.cluster.api.layout.Layout;
 import io.dotkv.cluster.api.layout.RegionReplicas;
 import io.dotkv.cluster.api.layout.Regions;
+import io.dotkv.cluster.api.layout.RuleChoice;
 import io.dotkv.cluster.api.state.MemberRole;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.PartitionRule;
+import io.dotkv.kernel.PartitionRules;
 import io.dotkv.replication.api.ReplicationSettings;
 import java.time.Duration;
 import java.util.Locale;
@@ -40,6 +43,14 @@ final class LayoutOptions {
                     + "It can never be changed: choose at least 10 for each node that the cluster may ever have. "
                     + "Default: 256.")
     private @Nullable Integer partitions;
+
+    @Option(
+            names = "--partition-by",
+            paramLabel = "RULES",
+            description = "How the databases of a new cluster are partitioned: by key, slot or database. One rule for "
+                    + "all, or a list such as 0=slot,2=database. Change an empty database later with \"dotkv cluster "
+                    + "partition-by\". Default: slot; but key in database 0 without --redis, and in all with --region.")
+    private String partitionBy = "";
 
     @Option(
             names = "--zone",
@@ -97,7 +108,8 @@ final class LayoutOptions {
     }
 
     /** The choice that the options make for a process with these layers, or a usage error. */
-    NodeSettings.LayoutChoice choice(Set<Service> running) {
+    NodeSettings.LayoutChoice choice(Set<Service> running, boolean hasRedis) {
+        refuseWithout(running, Service.CLUSTER, "--partition-by", partitionBy.isEmpty() ? null : partitionBy);
         refuseWithout(running, Service.CLUSTER, "--replicas", replicas);
         refuseWithout(running, Service.CLUSTER, "--partitions", partitions);
         refuseWithout(running, Service.CLUSTER, "--zone", zone);
@@ -122,10 +134,21 @@ final class LayoutOptions {
                 role(),
                 region,
                 regions,
+                rules(hasRedis),
                 new ReplicationSettings.Moves(
                         rebalanceAfter == null ? usual.afterNanos() : rebalanceAfter.toNanos(),
                         mode != Mode.MANUAL,
                         replaceAfter == null ? 0 : replaceAfter.toNanos()));
+    }
+
+    private RuleChoice rules(boolean hasRedis) {
+        // The tools of 1.2.0 assume the rule by key when they look for the writes of a lost region.
+        PartitionRules usual = PartitionRules.all(region.isEmpty() ? PartitionRule.SLOT : PartitionRule.KEY);
+        try {
+            return RuleChoice.parse(partitionBy, hasRedis ? usual : usual.with(0, PartitionRule.KEY));
+        } catch (IllegalArgumentException e) {
+            throw new UsageException("--partition-by: " + e.getMessage());
+        }
     }
 
     private static int plainCount(String text) {

@@ -272,7 +272,7 @@ public final class NodeCommand implements Callable<Integer> {
                 data,
                 joining,
                 layers.remote(),
-                layout.choice(running),
+                layout.choice(running, redis.hasPort()),
                 new NodeSettings.StorageChoice(
                         EngineChoices.named(engine),
                         durability,

@@ -3,6 +3,7 @@ package io.dotkv.launcher.node;
 import io.dotkv.cluster.api.Addresses;
 import io.dotkv.cluster.api.ClusterSettings;
 import io.dotkv.cluster.api.layout.RegionReplicas;
+import io.dotkv.cluster.api.layout.RuleChoice;
 import io.dotkv.cluster.api.state.KeyspaceSettings;
 import io.dotkv.cluster.api.state.MemberRole;
 import io.dotkv.discovery.DiscoverySettings;
@@ -162,6 +163,7 @@ record NodeSettings(
                 .with(defaults.forming()
                         .withLayout(layout.partitions(), layout.replicas())
                         .with(layout.regions())
+                        .with(layout.rules())
                         .withDiscovered(texts(joining.discovery().discovered()))
                         .withJoinOnly(joining.isJoinOnly()));
     }
@@ -249,6 +251,7 @@ record NodeSettings(
      * @param role the zone and capacity of the node
      * @param region that of the node; empty for none
      * @param regions the replicas in each region of a new cluster, if they are given
+     * @param rules how the databases of a new cluster are to be partitioned
      */
     record LayoutChoice(
             int partitions,
@@ -256,6 +259,7 @@ record NodeSettings(
             MemberRole role,
             String region,
             RegionReplicas regions,
+            RuleChoice rules,
             ReplicationSettings.Moves moves) {}
 
     /**

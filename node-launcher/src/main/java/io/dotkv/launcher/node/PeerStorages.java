@@ -55,7 +55,8 @@ final class PeerStorages implements StorageDirectory, AutoCloseable {
 
     /** A client keeps the number of streams that it was created with, so that no call overtakes another. */
     void follow(Agreement agreement) {
-        partitioning = new Partitioning(agreement.layout().partitions());
+        partitioning = new Partitioning(
+                agreement.layout().partitions(), agreement.layout().rules());
         members = agreement.nodes().size();
     }
 

@@ -133,6 +133,10 @@ final class RedisOptions {
                 strictDatabase.equals("none") ? KeyspaceSettings.NO_STRICT_DATABASE : Integer.parseInt(strictDatabase));
     }
 
+    boolean hasPort() {
+        return listen != null;
+    }
+
     String keyspaceEvents() {
         try {
             return EventLetters.canonical(keyspaceEvents);

@@ -389,6 +389,7 @@ public final class StorageBootstrap {
                 List.copyOf(handedOver),
                 newRetirements,
                 newFormat,
-                newIsRecorded);
+                newIsRecorded,
+                layout.ruleState());
     }
 }

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 public record ScanTargets(List<NodeId> nodes, Function<PartitionId, List<NodeId>> readers, Layout layout) {
 
     public Partitioning partitioning() {
-        return new Partitioning(layout.partitions());
+        return new Partitioning(layout.partitions(), layout.rules());
     }
 
     /** The members whose answers count for a partition. */

@@ -75,7 +75,8 @@ public final class Topology {
         this.region = from.region;
         this.hasRegions = agreement.state().regions().isOn();
         this.agreement = agreement;
-        this.partitioning = new Partitioning(agreement.layout().partitions());
+        this.partitioning = new Partitioning(
+                agreement.layout().partitions(), agreement.layout().rules());
         this.tokens = tokens;
         this.all = ownFirst(agreement.nodes(), replicas);
         this.byNode = new LinkedHashMap<>(replicas);

@@ -3,6 +3,7 @@ package io.dotkv.storage.api;
 import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.Retirements;
+import io.dotkv.kernel.rules.RuleState;
 import java.util.List;
 
 /**
@@ -22,6 +23,7 @@ import java.util.List;
  * @param format the lowest format of the members; unknown if one of them has announced none
  * @param isRecorded false for a boot that the keepers of the node have given, until the cluster register has it: then
  *     the storage coordinates writes, but takes no part in strict keys
+ * @param rules how the databases are partitioned
  */
 public record Assignment(
         String clusterId,
@@ -35,13 +37,14 @@ public record Assignment(
         List<ReleasedPartition> handedOver,
         Retirements retirements,
         int format,
-        boolean isRecorded) {
+        boolean isRecorded,
+        RuleState rules) {
     public Assignment {
         held = List.copyOf(held);
         handedOver = List.copyOf(handedOver);
     }
 
-    /** With a boot from the register, or none. */
+    /** With a boot from the register or none, and partitioned by key. */
     public Assignment(
             String clusterId,
             NodeId node,
@@ -66,7 +69,8 @@ public record Assignment(
                 handedOver,
                 retirements,
                 format,
-                true);
+                true,
+                RuleState.NONE);
     }
 
     /** In a cluster whose format is not known. */
@@ -98,5 +102,26 @@ public record Assignment(
     /** Whether any other node has a copy of a partition. */
     public boolean hasDonors() {
         return held.stream().anyMatch(partition -> partition.donors().needed() > 0);
+    }
+
+    public Partitioning partitioning() {
+        return new Partitioning(partitions, rules.current());
+    }
+
+    public Assignment with(RuleState others) {
+        return new Assignment(
+                clusterId,
+                node,
+                nodeNumber,
+                boot,
+                formerLife,
+                placement,
+                partitions,
+                held,
+                handedOver,
+                retirements,
+                format,
+                isRecorded,
+                others);
     }
 }

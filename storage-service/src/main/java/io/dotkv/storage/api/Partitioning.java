@@ -1,11 +1,11 @@
 package io.dotkv.storage.api;
-import io.dotkv.kernel.RedisSlots;
-import io.dotkv.kernel.PartitionRule;
-import io.dotkv.kernel.PartitionRules;
-import io.dotkv.kernel.DatabaseKeys;
 
+import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.PartitionRule;
+import io.dotkv.kernel.PartitionRules;
+import io.dotkv.kernel.RedisSlots;
 import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.storage.api.feed.HistoryRecord;
 

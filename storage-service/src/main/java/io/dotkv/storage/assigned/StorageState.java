@@ -74,7 +74,7 @@ public final class StorageState {
                 new KeyEstimate(this.held.stream().map(Replica::partition).toList());
         this.assignment = assignment;
         this.actor = actor;
-        this.partitioning = new Partitioning(assignment.partitions());
+        this.partitioning = assignment.partitioning();
         this.replicas = new Replica[assignment.partitions()];
         for (Replica replica : held) {
             replicas[replica.partition().number()] = replica;

@@ -12,7 +12,6 @@ import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.JobKind;
 import io.dotkv.storage.api.MutationListener;
 import io.dotkv.storage.api.Outcome;
-import io.dotkv.storage.api.Partitioning;
 import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
@@ -207,8 +206,8 @@ public final class LocalStorage implements Storage {
             case Requests.Fullness it ->
                 it.answeredBy(byReader(_ -> Outcome.done(new StorageFullness(room.fullness(), caches.sizes()))));
             case Requests.ChooseVictims it ->
-                it.answeredBy(byReader(state -> Outcome.done(
-                        caches.choose(it, new Partitioning(state.assignment().partitions()), state::followsFarGap))));
+                it.answeredBy(byReader(state ->
+                        Outcome.done(caches.choose(it, state.assignment().partitioning(), state::followsFarGap))));
             case Requests.Usage it ->
                 it.answeredBy(byReader(state -> Outcome.done(StorageDescriber.usage(state, engine))));
             case Requests.Describe it -> it.answeredBy(describe());

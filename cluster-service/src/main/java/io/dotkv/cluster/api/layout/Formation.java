@@ -3,6 +3,8 @@ package io.dotkv.cluster.api.layout;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.PartitionRules;
+import io.dotkv.kernel.rules.RuleState;
 import java.util.HashSet;
 import java.util.List;
 import java.util.SortedMap;
@@ -22,6 +24,7 @@ import java.util.regex.Pattern;
  * @param partitions the number of partitions, a power of two
  * @param replicas how many replicas a partition is to have, if there are so many members
  * @param regions those of the founders, if they all have one
+ * @param rules how each database is partitioned at first
  */
 public record Formation(
         String clusterId,
@@ -30,7 +33,8 @@ public record Formation(
         List<String> instances,
         int partitions,
         int replicas,
-        Regions regions) {
+        Regions regions,
+        PartitionRules rules) {
 
     /** The most members that a cluster can be formed by. */
     public static final int MAX_MEMBERS = 1_000;
@@ -78,7 +82,7 @@ public record Formation(
         }
     }
 
-    /** Without regions. */
+    /** Without regions, and partitioned by key. */
     public Formation(
             String clusterId,
             Bytes clusterKey,
@@ -86,7 +90,7 @@ public record Formation(
             List<String> instances,
             int partitions,
             int replicas) {
-        this(clusterId, clusterKey, members, instances, partitions, replicas, Regions.NONE);
+        this(clusterId, clusterKey, members, instances, partitions, replicas, Regions.NONE, PartitionRules.BY_KEY);
     }
 
     /**
@@ -120,12 +124,18 @@ public record Formation(
                 instances,
                 partitions,
                 on.replicas().total(),
-                on);
+                on,
+                rules);
+    }
+
+    public Formation with(PartitionRules others) {
+        return new Formation(clusterId, clusterKey, members, instances, partitions, replicas, regions, others);
     }
 
     /** The first layout of the cluster. */
     public NumberedLayout layout() {
-        return NumberedLayout.first(members.size(), partitions, replicas, regions);
+        return NumberedLayout.first(members.size(), partitions, replicas, regions)
+                .with(RuleState.first(rules));
     }
 
     /** Whether that life of a node is one of the founders. */

@@ -2,6 +2,8 @@ package io.dotkv.cluster.api.layout;
 
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.PartitionRules;
+import io.dotkv.kernel.rules.RuleState;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -43,6 +45,15 @@ public final class Layout {
     /** How many replicas a partition has: as many as are wanted, or fewer while there are fewer members. */
     public int replicas() {
         return numbered.placementOf(0).next().length;
+    }
+
+    /** How each database is partitioned. */
+    public PartitionRules rules() {
+        return numbered.rules();
+    }
+
+    public RuleState ruleState() {
+        return numbered.ruleState();
     }
 
     /** The placement of a partition by number. */

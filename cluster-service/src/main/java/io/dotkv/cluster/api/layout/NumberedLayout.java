@@ -4,6 +4,8 @@ import com.google.common.base.Suppliers;
 import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.primitives.Ints;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.PartitionRules;
+import io.dotkv.kernel.rules.RuleState;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
@@ -26,6 +28,7 @@ public final class NumberedLayout {
     private final int replicas;
     private final Placement[] placements;
     private final SortedSet<Integer> homes;
+    private final RuleState ruleState;
     private final int highestNumber;
     private final boolean isMoving;
     private final Supplier<ImmutableListMultimap<Integer, PartitionId>> byMember = Suppliers.memoize(this::index);
@@ -36,10 +39,11 @@ public final class NumberedLayout {
      * @param placements for each partition its replicas; not copied, and changed by nobody from now on
      */
     public NumberedLayout(long version, int replicas, Placement[] placements) {
-        this(version, replicas, placements, Collections.emptySortedSet());
+        this(version, replicas, placements, Collections.emptySortedSet(), RuleState.NONE);
     }
 
-    private NumberedLayout(long version, int replicas, Placement[] placements, SortedSet<Integer> homes) {
+    private NumberedLayout(
+            long version, int replicas, Placement[] placements, SortedSet<Integer> homes, RuleState ruleState) {
         if (version < 1) {
             throw new IllegalArgumentException("the version of a layout is 1 or more, not " + version);
         }
@@ -63,6 +67,7 @@ public final class NumberedLayout {
         this.replicas = replicas;
         this.placements = placements;
         this.homes = Collections.unmodifiableSortedSet(new TreeSet<>(homes));
+        this.ruleState = ruleState;
         this.highestNumber = highest;
         this.isMoving = Arrays.stream(placements).anyMatch(Placement::isMoving);
     }
@@ -145,6 +150,20 @@ public final class NumberedLayout {
      */
     public SortedSet<Integer> homes() {
         return homes;
+    }
+
+    /** How each database is partitioned. */
+    public PartitionRules rules() {
+        return ruleState.current();
+    }
+
+    public RuleState ruleState() {
+        return ruleState;
+    }
+
+    /** The same version with other rules. */
+    public NumberedLayout with(RuleState others) {
+        return new NumberedLayout(version, replicas, placements, homes, others);
     }
 
     /** Whether any partition moves. */
@@ -246,16 +265,16 @@ public final class NumberedLayout {
 
     /** The same placements with other homes, under a version. */
     public NumberedLayout withHomes(long newVersion, SortedSet<Integer> others) {
-        return new NumberedLayout(newVersion, replicas, placements, others);
+        return new NumberedLayout(newVersion, replicas, placements, others, ruleState);
     }
 
     private NumberedLayout next(Placement[] changed) {
-        return new NumberedLayout(version + 1, replicas, changed, homes);
+        return new NumberedLayout(version + 1, replicas, changed, homes, ruleState);
     }
 
     /** The same with another number of replicas as the aim. */
     public NumberedLayout withReplicas(int wanted) {
-        return new NumberedLayout(version, wanted, placements, homes);
+        return new NumberedLayout(version, wanted, placements, homes, ruleState);
     }
 
     /** The same without the former holders whose actors are retired. */
@@ -268,7 +287,7 @@ public final class NumberedLayout {
                 changed[partition] = rest;
             }
         }
-        return changed == null ? this : new NumberedLayout(version, replicas, changed, homes);
+        return changed == null ? this : new NumberedLayout(version, replicas, changed, homes, ruleState);
     }
 
     @Override
@@ -278,6 +297,7 @@ public final class NumberedLayout {
                         && version == layout.version
                         && replicas == layout.replicas
                         && homes.equals(layout.homes)
+                        && ruleState.equals(layout.ruleState)
                         && Arrays.equals(placements, layout.placements));
     }
 

@@ -35,6 +35,7 @@ import io.dotkv.kernel.encoding.ByteReader;
 import io.dotkv.kernel.encoding.ByteWriter;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.encoding.NewerFormatException;
+import io.dotkv.kernel.rules.RuleState;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,7 +67,8 @@ import java.util.function.BiConsumer;
  *           varint revision of the access policy, its bytes,
  *           varint revision of the settings, their bytes as {@link SettingsFormat} says,
  *           the regions as {@link RegionsFormat} says,
- *           varint homes, per home: varint number
+ *           varint homes, per home: varint number,
+ *           the bytes of the {@link RuleState}
  * acceptors varint count, per acceptor: text name, id instance
  * ballot    varint round, 8 bytes life
  * start     varint number, 8 bytes life
@@ -75,11 +77,14 @@ import java.util.function.BiConsumer;
  * </pre>
  */
 public final class RegisterFormat {
-    private static final int VERSION = 8;
+    private static final int VERSION = 9;
 
     /**
      * Without the last line of the body. States that need no more are still written so, for nodes that know no other.
      */
+    private static final int NO_RULES = 8;
+
+    /** Also without the line before. */
     private static final int NO_HOMES = 7;
 
     /** Also without the line before. */
@@ -144,8 +149,11 @@ public final class RegisterFormat {
     }
 
     private static int versionOf(ClusterState state) {
-        if (!state.layout().homes().isEmpty()) {
+        if (!state.layout().ruleState().equals(RuleState.NONE)) {
             return VERSION;
+        }
+        if (!state.layout().homes().isEmpty()) {
+            return NO_RULES;
         }
         if (!state.regions().equals(Regions.NONE)) {
             return NO_HOMES;
@@ -282,6 +290,9 @@ public final class RegisterFormat {
         if (version > NO_HOMES) {
             writeList(writer, state.layout().homes(), RegisterFields::writeNumber);
         }
+        if (version > NO_RULES) {
+            writer.writeBytes(state.layout().ruleState().encode());
+        }
     }
 
     /** The roles in the options of members that have another one, by node number. */
@@ -369,6 +380,9 @@ public final class RegisterFormat {
             layout = layout.withHomes(
                     layout.version(),
                     new TreeSet<>(readList(reader, ClusterState.MAX_MEMBERS, RegisterFields::readNumber)));
+        }
+        if (version > NO_RULES) {
+            layout = layout.with(RuleState.decode(reader.readBytes()));
         }
         return new ClusterState(
                 stateVersion,

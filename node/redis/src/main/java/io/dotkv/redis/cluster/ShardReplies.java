@@ -1,7 +1,7 @@
 package io.dotkv.redis.cluster;
-import io.dotkv.kernel.RedisSlots;
 
 import io.dotkv.commands.Reply;
+import io.dotkv.kernel.RedisSlots;
 import io.dotkv.net.HostPort;
 import io.dotkv.redis.cluster.ClusterShard.ListedNode;
 import java.util.List;

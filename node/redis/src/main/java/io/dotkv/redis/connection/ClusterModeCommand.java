@@ -1,9 +1,9 @@
 package io.dotkv.redis.connection;
-import io.dotkv.kernel.RedisSlots;
 
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.RedisSlots;
 import io.dotkv.net.HostPort;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.cluster.ClusterShard;

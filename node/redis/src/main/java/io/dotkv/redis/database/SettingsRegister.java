@@ -70,7 +70,8 @@ public final class SettingsRegister implements AgreedSettings {
             boolean isFirst = view == null;
             take(agreed.state().settings());
             if (agreed.state().regions().isOn()) {
-                regionalPartitioning = new Partitioning(agreed.layout().partitions());
+                regionalPartitioning = new Partitioning(
+                        agreed.layout().partitions(), agreed.layout().rules());
             }
             view = seen;
             if (isFirst) {

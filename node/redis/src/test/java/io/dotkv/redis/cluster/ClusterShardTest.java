@@ -1,10 +1,10 @@
 package io.dotkv.redis.cluster;
-import io.dotkv.kernel.RedisSlots;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.commands.Reply;
+import io.dotkv.kernel.RedisSlots;
 import io.dotkv.net.HostPort;
 import java.util.HashSet;
 import java.util.List;

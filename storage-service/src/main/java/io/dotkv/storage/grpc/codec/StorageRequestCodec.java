@@ -7,8 +7,10 @@ import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.PartitionRules;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.kernel.rules.RuleState;
 import io.dotkv.kernel.types.Update;
 import io.dotkv.proto.storage.v1.ApplyAllRequest;
 import io.dotkv.proto.storage.v1.ApplyRequest;
@@ -227,6 +229,7 @@ public final class StorageRequestCodec {
     }
 
     public static AssumeRequest encode(Assignment assignment) {
+        boolean isByKey = assignment.rules().current().equals(PartitionRules.BY_KEY);
         return AssumeRequest.newBuilder()
                 .setClusterId(assignment.clusterId())
                 .setNode(assignment.node().name())
@@ -236,7 +239,12 @@ public final class StorageRequestCodec {
                 .setUnrecorded(!assignment.isRecorded())
                 .setFormerLife(assignment.formerLife())
                 .setPlacement(assignment.placement())
-                .setPartitions(assignment.partitions())
+                .setPartitions(isByKey ? assignment.partitions() : 0)
+                .setPartitionsWithRules(isByKey ? 0 : assignment.partitions())
+                .setRules(AlgebraCodec.encode(
+                        assignment.rules().equals(RuleState.NONE)
+                                ? Bytes.EMPTY
+                                : assignment.rules().encode()))
                 .addAllHeldPartitions(assignment.held().stream()
                         .map(HeldPartitionCodec::encode)
                         .toList())
@@ -253,7 +261,11 @@ public final class StorageRequestCodec {
         Set<PartitionId> named = new HashSet<>();
         List<HeldPartition> held = new ArrayList<>(request.getHeldPartitionsCount());
         try {
-            int count = new Partitioning(request.getPartitions()).partitions();
+            int count = new Partitioning(
+                            request.getPartitionsWithRules() == 0
+                                    ? request.getPartitions()
+                                    : request.getPartitionsWithRules())
+                    .partitions();
             for (var message : request.getHeldPartitionsList()) {
                 HeldPartition partition = HeldPartitionCodec.decode(message);
                 if (partition.partition().number() >= count) {
@@ -277,7 +289,10 @@ public final class StorageRequestCodec {
                     decode(request.getHandedOverList()),
                     RetirementCodec.decode(request.getAgreementVersion(), request.getRetirementsList()),
                     notNegative("format", request.getFormat()),
-                    !request.getUnrecorded());
+                    !request.getUnrecorded(),
+                    request.getRules().isEmpty()
+                            ? RuleState.NONE
+                            : RuleState.decode(AlgebraCodec.decode(request.getRules())));
         } catch (IllegalArgumentException e) {
             throw AlgebraCodec.malformed(e);
         }
