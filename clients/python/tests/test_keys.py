@@ -6,7 +6,7 @@ from support import ROOT, ClusterTest, endpoints, eventually
 
 import dotkv
 from dotkv._transport import pipeline
-from dotkv._transport.cluster import partition_of
+from dotkv._transport.partitions import partition_of
 
 
 class KeysTest(ClusterTest):
@@ -137,6 +137,14 @@ class ClusterViewTest(ClusterTest):
         lines = (ROOT / "examples/clients/partition-vectors.tsv").read_text("utf-8").splitlines()
         for key, partitions, partition in (line.split("\t") for line in lines[1:]):
             self.assertEqual(partition_of(key.encode(), int(partitions)), int(partition), key)
+
+    def test_partitions_follow_the_rule_of_their_database(self):
+        rules = ("slot", "slot", "database")
+        prefix = bytes.fromhex("ff00646b760064ff9c41e70bd258a6")
+        for key, slot in ((b"foo", 12182), (b"a{foo}{b}", 12182), (b"foo{}{bar}", 8363), (prefix + b"\1foo", 12182)):
+            self.assertEqual(partition_of(key, 256, rules), slot >> 6, key)
+        self.assertEqual(partition_of(prefix + b"\2foo", 256, rules), 2)
+        self.assertEqual(partition_of(b"\xff\0dkv\0skfoo", 256, rules), partition_of(b"\xff\0dkv\0skfoo", 256))
 
     def test_a_client_that_knows_one_node_sends_each_key_to_its_preferred_replica(self):
         layout = self.db.admin().layout()

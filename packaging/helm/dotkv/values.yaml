@@ -17,6 +17,9 @@ cluster:
   founders: 3
   # A power of two, and at least 10 for each pod that the cluster may ever have.
   partitions: 256
+  # How the databases of a new cluster are partitioned, such as "2=database". Change an empty database later with
+  # "dotkv cluster partition-by".
+  partitionBy: ""
   # Replicas of each partition. Change them later with "dotkv cluster replicas".
   replicas: 3
 

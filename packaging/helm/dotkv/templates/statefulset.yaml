@@ -73,6 +73,9 @@ spec:
             - --seeds={{ include "dotkv.founders" . }}
             - --expect={{ .Values.cluster.founders }}
             - --partitions={{ .Values.cluster.partitions }}
+            {{- with .Values.cluster.partitionBy }}
+            - {{ print "--partition-by=" . | quote }}
+            {{- end }}
             - --replicas={{ .Values.cluster.replicas }}
             {{- with (.Values.region).seeds }}
             - {{ print "--seeds=" (join "," .) | quote }}

@@ -9,8 +9,6 @@ from collections.abc import Collection, Coroutine
 from dataclasses import dataclass, replace
 from typing import Any, TypeVar
 
-import mmh3
-
 from dotkv._proto import cluster as pb
 from dotkv._transport.channel import Channel
 from dotkv._transport.connection import Connection
@@ -19,6 +17,7 @@ from dotkv._transport.endpoint import Endpoint, parse
 from dotkv._transport.failure import CLOSED, Code, Failure, silence
 from dotkv._transport.in_flight import InFlight
 from dotkv._transport.node import Node
+from dotkv._transport.partitions import partition_of
 from dotkv._transport.rpc import CLUSTER, Rpc
 
 T = TypeVar("T")
@@ -41,10 +40,6 @@ class Settings:
     max_in_flight: int
 
 
-def partition_of(key: bytes, partitions: int) -> int:
-    return mmh3.hash64(key, signed=False)[0] * partitions >> 64
-
-
 class Cluster:
     """The state of a client on one event loop.
 
@@ -64,6 +59,7 @@ class Cluster:
         self._members: dict[str, Node] = {}
         self._regions_of_seeds: dict[Endpoint, str] = {}
         self._replicas: list[tuple[str, ...]] = []
+        self._rules: tuple[str, ...] = ()
         self._cluster_id = ""
         self._layout_version = 0
         self._redial_at = 0.0
@@ -76,7 +72,7 @@ class Cluster:
         now = self.loop.time()
         if now >= self._redial_at:
             self._keep_up(now)
-        names = self._replicas[partition_of(key, len(self._replicas))] if key and self._replicas else ()
+        names = self._replicas[partition_of(key, len(self._replicas), self._rules)] if key and self._replicas else ()
         resting = None
         for node in itertools.chain(map(self._members.get, names), self._nodes.values()):
             if node is not None and node not in tried and not node.is_down:
@@ -161,6 +157,7 @@ class Cluster:
                 if not isinstance(layout, Failure) and layout.version > self._layout_version:
                     self._layout_version = layout.version
                     self._replicas = [tuple(partition.nodes) for partition in layout.partitions]
+                    self._rules = tuple(layout.partition_by)
         return None
 
     def _locate_seeds(self, source: Endpoint, view: pb.GetClusterResponse) -> None:

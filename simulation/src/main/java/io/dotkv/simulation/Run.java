@@ -1,4 +1,5 @@
 package io.dotkv.simulation;
+import io.dotkv.simulation.workload.RuleClients;
 
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.SeededRandom;
@@ -58,7 +59,11 @@ public final class Run {
         for (int number = 1; number <= shape.clients(); number++) {
             clients.add(new SimulatedClient("c" + number, world));
         }
-        this.others = switch (options.workload()) {
+        this.others = new ArrayList<>(clientsOf(options));
+// A change of the layout makes local requests wait for other regions.
+if (options.rules() && !shape.regions().isCalmInside()) { others.add(new RuleClients(clientPorts())); } }
+
+private List<CheckedClients> clientsOf(RunOptions options) { return switch (options.workload()) {
             case BASIC -> DeletingClient.takesPart(seed) ? List.of(new DeletingClient(clientPorts())) : List.of();
             case STRICT -> List.of(new StrictClients(clientPorts()), new BurstClients(clientPorts()));
             case REDIS ->

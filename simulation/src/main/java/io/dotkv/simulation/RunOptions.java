@@ -15,6 +15,7 @@ import java.util.function.Consumer;
  * @param fittings what is put between the parts of each node
  * @param trace is told each line of the trace
  * @param regions whether the nodes are in regions, whose number and sizes the seed determines
+ * @param rules whether the seed determines how each database is partitioned, and one database changes its rule
  */
 public record RunOptions(
         OptionalInt nodes,
@@ -23,7 +24,7 @@ public record RunOptions(
         Optional<Consumer<String>> trace,
         Workload workload,
         SimulatedEngine engine,
-        boolean regions) {
+        boolean regions, boolean rules) {
     /** Which clients there are besides those of plain values and data types. */
     public enum Workload {
         /** No others. */
@@ -59,34 +60,35 @@ public record RunOptions(
                 Optional.empty(),
                 Workload.BASIC,
                 SimulatedEngine.MODEL,
-                false);
+                false, false);
     }
 
     public RunOptions withNodes(int count) {
-        return new RunOptions(OptionalInt.of(count), dataLoss, fittings, trace, workload, engine, regions);
+        return new RunOptions(OptionalInt.of(count), dataLoss, fittings, trace, workload, engine, regions, rules);
     }
 
     public RunOptions withDataLoss() {
-        return new RunOptions(nodes, true, fittings, trace, workload, engine, regions);
+        return new RunOptions(nodes, true, fittings, trace, workload, engine, regions, rules);
     }
 
     public RunOptions withRegions() {
-        return new RunOptions(nodes, dataLoss, fittings, trace, workload, engine, true);
-    }
+        return new RunOptions(nodes, dataLoss, fittings, trace, workload, engine, true, rules); }
+
+public RunOptions withRules() { return new RunOptions(nodes, dataLoss, fittings, trace, workload, engine, regions, true); }
 
     public RunOptions withFittings(FaultHooks other) {
-        return new RunOptions(nodes, dataLoss, other, trace, workload, engine, regions);
+        return new RunOptions(nodes, dataLoss, other, trace, workload, engine, regions, rules);
     }
 
     public RunOptions withTrace(Consumer<String> reader) {
-        return new RunOptions(nodes, dataLoss, fittings, Optional.of(reader), workload, engine, regions);
+        return new RunOptions(nodes, dataLoss, fittings, Optional.of(reader), workload, engine, regions, rules);
     }
 
     public RunOptions with(Workload other) {
-        return new RunOptions(nodes, dataLoss, fittings, trace, other, engine, regions);
+        return new RunOptions(nodes, dataLoss, fittings, trace, other, engine, regions, rules);
     }
 
     public RunOptions with(SimulatedEngine other) {
-        return new RunOptions(nodes, dataLoss, fittings, trace, workload, other, regions);
+        return new RunOptions(nodes, dataLoss, fittings, trace, workload, other, regions, rules);
     }
 }

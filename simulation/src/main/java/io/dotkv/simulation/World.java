@@ -1,4 +1,8 @@
 package io.dotkv.simulation;
+import io.dotkv.simulation.workload.RuleClients;
+import io.dotkv.kernel.ports.SeededRandom;
+import io.dotkv.kernel.PartitionRules;
+import io.dotkv.kernel.DatabaseKeys;
 
 import io.dotkv.cluster.api.Agreement;
 import io.dotkv.cluster.api.Cluster;
@@ -61,7 +65,7 @@ public final class World implements SimulationContext {
     private final FaultHooks fittings;
     private final Trace trace;
     private final NodeNetwork network;
-    private final History history;
+    private final History history; private final PartitionRules firstRules;
     private final List<SimulatedNode> nodes = new ArrayList<>();
     private final Map<NodeId, SimulatedNode> byId = new HashMap<>();
 
@@ -81,13 +85,23 @@ public final class World implements SimulationContext {
         this.trace = new Trace(time, options.trace());
         this.network = new NodeNetwork(time, random.fork(), trace, shape.weather());
         this.history = new History(shape.partitions(), shape.losses(), time::monotonicNanos);
-        this.invariants = new InvariantMonitor(history, shape, trace);
+        this.firstRules = options.rules() ? drawRules(new SeededRandom(~seed)) : PartitionRules.BY_KEY;
+history.follow(firstRules);
+this.invariants = new InvariantMonitor(history, shape, trace);
         addNodes(options.engine());
         lateNodes().forEach(SimulatedNode::withhold);
         this.operator = shape.members().isNone() ? Optional.empty() : Optional.of(new Operator(this));
     }
 
-    private void addNodes(SimulatedEngine engine) {
+    private static PartitionRules drawRules(RandomSource own) {
+PartitionRules rules = PartitionRules.BY_KEY;
+for (int database = 0; database < DatabaseKeys.COUNT; database++) { rules = rules.with(database, RuleClients.anyRule(own)); }
+return rules; }
+
+@Override
+public PartitionRules firstRules() { return firstRules; }
+
+private void addNodes(SimulatedEngine engine) {
         for (RegionProfile.Site site : shape.regions().sites()) {
             for (int count = 0; count < site.nodes(); count++) {
                 addNode(site.name() + (nodesIn(site.name()).size() + 1), site.name(), engine);
@@ -363,7 +377,7 @@ public final class World implements SimulationContext {
         if (newest == null || state.version() > newest.version()) {
             boolean isMove =
                     newest != null && layout.version() > newest.layout().version();
-            newest = state;
+            newest = state; history.follow(layout.rules());
             state.regions().givenUp().stream()
                     .flatMap(region -> nodesIn(region).stream())
                     .forEach(node -> {

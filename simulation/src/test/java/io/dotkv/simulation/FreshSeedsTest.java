@@ -17,7 +17,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Searches for a failing seed on all processors, for {@code dotkv.simulation.seconds}. Each seed also draws its
- * workload, its engine, and whether it has regions and loses data. The search goes on after a failure.
+ * workload, its engine, its rules, and whether it has regions and loses data. The search goes on after a failure.
  */
 @Tag("simulation")
 @Tag("soak")
@@ -50,7 +50,7 @@ class FreshSeedsTest {
         RunOptions options = optionsOf(seed);
         RunResult result = WatchedRun.of(seed, options);
         if (!result.violations().isEmpty()) {
-            String replay = "dotkv sim --seed " + seed + " --workload " + options.workload() + " --engine "
+            String replay = "dotkv sim --seed " + seed + " --rules --workload " + options.workload() + " --engine "
                     + options.engine() + (options.regions() ? " --regions" : "")
                     + (options.dataLoss() ? " --data-loss" : "");
             failures.add(
@@ -61,7 +61,7 @@ class FreshSeedsTest {
 
     private static RunOptions optionsOf(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
-        RunOptions options = RunOptions.defaults()
+        RunOptions options = RunOptions.defaults().withRules()
                 .with(oneOf(RunOptions.Workload.values(), random))
                 .with(oneOf(SimulatedEngine.values(), random));
         options = random.nextInt(3) == 0 ? options.withRegions() : options;

@@ -1,4 +1,8 @@
 package io.dotkv.cluster.admin;
+import io.dotkv.cluster.api.state.ClusterState;
+import io.dotkv.kernel.PartitionRule;
+import io.dotkv.kernel.PartitionRules;
+import io.dotkv.cluster.api.state.RuleChange;
 
 import io.dotkv.cluster.api.Agreement;
 import io.dotkv.cluster.api.Cluster;
@@ -26,37 +30,60 @@ public record DatabaseAdmin(Cluster cluster) {
      */
     public CompletionStage<Long> setRegion(int database, String region) {
         return cluster.view().thenCompose(view -> {
-            Agreement before = ClusterAdmin.agreementOf(view);
-            // The view can lag behind the decision.
-            long least = before.state().settings().revision()
-                    + (before.settings().region(database).wanted().equals(region) ? 0 : 1);
-            return cluster.agreeOn(before.clusterId(), beginning(view, database, region))
-                    .thenCompose(_ -> cluster.view())
-                    .thenApply(after -> Math.max(
-                            least,
-                            ClusterAdmin.agreementOf(after).state().settings().revision()));
-        });
-    }
+Agreement before = ClusterAdmin.agreementOf(view);
+return begin(before, beginning(view, database, region), before.settings().region(database).wanted().equals(region));
+}); }
+
+/**
+ * Begins to change the rule of a database. The nodes then finish or abort the change by themselves.
+ *
+ * @return a revision of the settings in which the change has begun, if one was needed
+ */
+public CompletionStage<Long> setRule(int database, PartitionRule rule) {
+return cluster.view().thenCompose(view -> {
+Agreement before = ClusterAdmin.agreementOf(view);
+RuleChange.Begin change = new RuleChange.Begin(database, before.layout().rules().of(database), rule);
+boolean isNeedless = change.isNeedless(before.state());
+requireAll(view, isNeedless, Feature.PARTITION_RULES, "rule");
+return begin(before, change, isNeedless);
+}); }
+
+private CompletionStage<Long> begin(Agreement before, StateChange change, boolean isNeedless) {
+// The view can lag behind the decision.
+long least = before.state().settings().revision() + (isNeedless ? 0 : 1);
+return cluster.agreeOn(before.clusterId(), change).thenCompose(_ -> cluster.view())
+.thenApply(after -> Math.max(least, ClusterAdmin.agreementOf(after).state().settings().revision()));
+}
+
+/** With regions, fails unless all databases are partitioned by key, as the tools of 1.2.0 assume. */
+public CompletionStage<Void> requireByKey() {
+return cluster.view().thenAccept(view -> {
+ClusterState state = ClusterAdmin.agreementOf(view).state();
+if (state.regions().isOn() && !state.layout().rules().equals(PartitionRules.BY_KEY)) {
+throw ClusterAdmin.refused(StateChange.Refusal.UNFIT, "not all databases are partitioned by key, so an older client would not find the lost writes. " + "Use the command line of the nodes' release, or set knows_rules");
+} }); }
 
     /** A handover that a member cannot join would only close the database until its abort. */
     static DatabaseChange beginning(ClusterView view, int database, String region) {
         Agreement agreement = ClusterAdmin.agreementOf(view);
         DatabaseRegion present = agreement.settings().region(database);
         DatabaseChange change = new DatabaseChange.Begin(database, present.region(), region);
-        List<NodeId> down = agreement.state().members().stream()
+        requireAll(view, present.wanted().equals(region), Feature.DATABASE_REGIONS, "region");
+return change; }
+
+private static void requireAll(ClusterView view, boolean isNeedless, Feature feature, String setting) {
+List<NodeId> down = ClusterAdmin.agreementOf(view).state().members().stream()
                 .map(RegisteredMember::node)
                 .filter(node -> view.member(node).filter(Member::isLive).isEmpty())
                 .toList();
-        if (!down.isEmpty() && !present.wanted().equals(region)) {
+        if (!down.isEmpty() && !isNeedless) {
             throw ClusterAdmin.refused(
                     StateChange.Refusal.UNFIT,
-                    "all nodes take part in a change of a database's region, and " + down
+                    "all nodes take part in a change of a database's " + setting + ", and " + down
                             + " cannot be reached. Start or remove them, or give their region up");
-        } else if (!Feature.DATABASE_REGIONS.isIn(view.format(Feature.UNKNOWN_FORMAT))) {
+        } else if (!feature.isIn(view.format(Feature.UNKNOWN_FORMAT))) {
             throw ClusterAdmin.refused(
                     StateChange.Refusal.UNFIT,
-                    "some nodes run an older release, in which a database has no region. Finish the upgrade");
-        }
-        return change;
+                    "some nodes run an older release, in which a database has no " + setting + ". Finish the upgrade"); }
     }
 }

@@ -1,4 +1,7 @@
 package io.dotkv.cluster.grpc;
+import io.dotkv.kernel.PartitionRule;
+import io.dotkv.cluster.admin.GiveUpPlan;
+import java.util.concurrent.CompletionStage;
 
 import io.dotkv.cluster.admin.ClusterAdmin;
 import io.dotkv.cluster.admin.DatabaseAdmin;
@@ -187,7 +190,8 @@ public final class ClusterGrpcService extends ClusterServiceImplBase {
 
     @Override
     public void giveUpRegion(GiveUpRegionRequest request, StreamObserver<GiveUpRegionResponse> out) {
-        calls.unary(out, () -> admin.giveUp(request.getRegion(), request.getConfirm()), RegionCodec::encode);
+        Supplier<CompletionStage<GiveUpPlan>> giveUp = () -> admin.giveUp(request.getRegion(), request.getConfirm());
+calls.unary(out, () -> request.getKnowsRules() ? giveUp.get() : new DatabaseAdmin(cluster).requireByKey().thenCompose(_ -> giveUp.get()), RegionCodec::encode);
     }
 
     @Override
@@ -204,10 +208,10 @@ public final class ClusterGrpcService extends ClusterServiceImplBase {
         calls.unary(
                 out,
                 () -> {
-                    if (!request.hasDatabase() || !request.hasRegion()) {
-                        throw new IllegalArgumentException("set both database and region; an empty region means none");
-                    }
-                    return new DatabaseAdmin(cluster).setRegion(request.getDatabase(), request.getRegion());
+                    if (!request.hasDatabase() || request.hasRegion() == request.hasPartitionBy()) {
+throw new IllegalArgumentException("set database, and either region or partition_by; an empty region means none"); }
+DatabaseAdmin databases = new DatabaseAdmin(cluster);
+return request.hasRegion() ? databases.setRegion(request.getDatabase(), request.getRegion()) : databases.setRule(request.getDatabase(), PartitionRule.named(request.getPartitionBy()));
                 },
                 revision -> UpdateDatabaseResponse.newBuilder()
                         .setRevision(revision)

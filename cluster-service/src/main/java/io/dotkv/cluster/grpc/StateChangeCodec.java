@@ -1,4 +1,5 @@
 package io.dotkv.cluster.grpc;
+import io.dotkv.cluster.api.state.RuleChange;
 
 import com.google.protobuf.ByteString;
 import io.dotkv.cluster.api.ClusterPeer.Proposal;
@@ -56,7 +57,8 @@ final class StateChangeCodec {
             case BootChange change -> BootCodec.encode(change, request);
             case AcceptorChange change -> encode(change, request);
             case RetirementChange change -> encode(change, request);
-            case DatabaseChange change -> request.setHandOverDatabase(DatabaseSettingsCodec.encode(change));
+            case RuleChange change -> request.setChangeRule(DatabaseSettingsCodec.encode(change));
+case DatabaseChange change -> request.setHandOverDatabase(DatabaseSettingsCodec.encode(change));
             case RegionChange change -> RegionCodec.encode(change, request);
             case LayoutChange change -> LayoutChangeCodec.encode(change, request);
             case AccessChange(AccessRecord wanted) ->
@@ -194,7 +196,8 @@ final class StateChangeCodec {
                         request.getSetSettings().getRevision(),
                         SettingsFormat.decode(Bytes.wrap(
                                 request.getSetSettings().getSettings().toByteArray()))));
-            case HAND_OVER_DATABASE -> DatabaseSettingsCodec.decode(request.getHandOverDatabase());
+            case CHANGE_RULE -> DatabaseSettingsCodec.decode(request.getChangeRule());
+case HAND_OVER_DATABASE -> DatabaseSettingsCodec.decode(request.getHandOverDatabase());
             case GIVE_UP_REGION -> new RegionChange.GiveUp(request.getGiveUpRegion());
             case SET_REGION -> RegionCodec.decode(request.getSetRegion());
             case SET_REGION_COUNTS -> RegionCodec.decode(request.getSetRegionCounts());

@@ -115,13 +115,14 @@ public final class ProgramResend {
                 .call(new HomeCall.Decide(
                         topology.placement(), program.id(), found.decision(), found.rows(), deadlineNanos()))
                 .thenCompose(isFinal -> isFinal.equals(Outcome.done(true))
-                        ? send(CommittedProgram.ofFinal(program.writes()), own, topology)
+                        ? send(program.asFinal(), own, topology)
                         : CompletableFuture.completedFuture(false));
     }
 
     private CompletableFuture<Boolean> mayRelease(
             CommittedProgram program, List<ReplicaClient> others, Topology topology) {
-        PackedWrites writes = program.writes();
+        if (program.isOutdatedBy(topology.layout().ruleState())) { return CompletableFuture.completedFuture(true); }
+PackedWrites writes = program.writes();
         Requests.ApplyAll call = new Requests.ApplyAll(
                 topology.placement(),
                 writes,

@@ -1,4 +1,5 @@
 package io.dotkv.replication.coordinate;
+import io.dotkv.kernel.rules.RuleState;
 
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Key;
@@ -223,7 +224,7 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
         NodeId absent = targets.replicas().get(replica).node();
         int number = targets.topology().agreement().numberOf(absent).orElseThrow();
         Requests.KeepHint hint =
-                new Requests.KeepHint(fallback.registration(), number, delta, request.requestId(), untilNanos);
+                new Requests.KeepHint(fallback.registration(), number, delta, request.requestId(), untilNanos, targets.topology().placement());
         fallback.keeper().keepHint(hint, outcome -> {
             decide(() -> spread.kept(replica, outcome));
             closed();
@@ -267,6 +268,9 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
 
     private void beginRound(Function<DeltaSpread, List<SpreadEffect>> first) {
         Topology topology = newest();
+if (isOutdatedBy(topology.layout().ruleState())) {
+onEnd.accept(new Result.Unknown<>(new Failure(Failure.Reason.LAYOUT_CHANGED, request.subject().get() + " was made under another rule of partitioning.")), this);
+closed(); return; }
         if (request.packed() != null
                 && topology.sharedOrder(request.packed().keys(), request.level())
                         .isEmpty()) {
@@ -285,4 +289,10 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
         }
         closed();
     }
+
+/** Whether a key may be in another partition by now, whose clock must not get the events. */
+private boolean isOutdatedBy(RuleState rules) {
+PackedWrites packed = request.packed();
+List<Key> keys = packed == null ? List.of(request.write().delta().key()) : packed.keys();
+return keys.stream().anyMatch(key -> rules.hasChangedAfter(targets.topology().placement(), key)); }
 }

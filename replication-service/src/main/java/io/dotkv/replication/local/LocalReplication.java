@@ -1,4 +1,5 @@
 package io.dotkv.replication.local;
+import io.dotkv.replication.rule.RuleChanges;
 
 import io.dotkv.cluster.api.Cluster;
 import io.dotkv.cluster.api.ClusterMessages;
@@ -92,7 +93,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
     private final LocalReplicationAdmin admin;
     private final RequestIntake intake;
     private final DatabaseRouter router;
-    private final DatabaseHandovers handovers;
+    private final DatabaseHandovers handovers; private final RuleChanges ruleChanges;
     private final Homes homes;
     private final LocalHome home;
     private final Evictor evictor;
@@ -141,7 +142,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
         CommandRequests commands =
                 new CommandRequests(requests, homes, this.own == null ? (_, _, _, _) -> false : this.own::mayLag);
         this.router = new DatabaseRouter(requests, ports, commands, homes);
-        this.handovers = new DatabaseHandovers(cluster, ports, router, admin);
+        this.handovers = new DatabaseHandovers(cluster, ports, router, admin); this.ruleChanges = new RuleChanges(cluster, ports, admin);
         this.home = new LocalHome(cluster, ports, () -> topology, homes, router);
         this.evictor = new Evictor(cluster, requests, ports, commands, homes);
         this.intake = new RequestIntake();
@@ -167,7 +168,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
         }
         if (newestView != null) {
             home.tick(newestView);
-            handovers.tick(newestView);
+            handovers.tick(newestView); ruleChanges.tick(newestView, topology);
         }
         ports.scheduler().scheduleTick(this::look, LOOK_NANOS);
     }

@@ -64,6 +64,9 @@ public final class SimulateCommand extends ConsoleCommand {
                     "Put the nodes into two or three regions, whose links are also cut and slowed down. Clients mostly use LOCAL_QUORUM.")
     private boolean regions;
 
+@Option(names = "--rules", description = "Partition each database by key, slot or database, and change the rule of one during the faults.")
+private boolean rules;
+
     @Option(
             names = "--workload",
             paramLabel = "NAME",
@@ -110,7 +113,8 @@ public final class SimulateCommand extends ConsoleCommand {
     private RunOptions options() {
         RunOptions options = RunOptions.defaults().with(workload).with(engine);
         options = nodes == null ? options : options.withNodes(nodes);
-        options = regions ? options.withRegions() : options;
+        options = rules ? options.withRules() : options;
+options = regions ? options.withRegions() : options;
         return dataLoss ? options.withDataLoss() : options;
     }
 
@@ -176,7 +180,7 @@ public final class SimulateCommand extends ConsoleCommand {
         console.out()
                 .println("replay it by: dotkv sim --seed " + result.seed()
                         + (options.nodes().isEmpty() ? "" : " --nodes " + nodes)
-                        + (options.regions() ? " --regions" : "") + (options.dataLoss() ? " --data-loss" : "")
+                        + (options.rules() ? " --rules" : "") + (options.regions() ? " --regions" : "") + (options.dataLoss() ? " --data-loss" : "")
                         + (options.workload() == RunOptions.Workload.BASIC
                                 ? ""
                                 : " --workload " + options.workload().name().toLowerCase(Locale.ROOT))

@@ -1,4 +1,5 @@
 package io.dotkv.simulation.history;
+import io.dotkv.kernel.PartitionRules;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
@@ -19,7 +20,7 @@ import java.util.function.LongSupplier;
 
 /** The recorded history of a run: every issued dot, and the results that clients received for their writes. */
 public final class History {
-    private final Partitioning partitioning;
+    private Partitioning partitioning;
     private final int losses;
     private final Map<PartitionId, Map<Dot, IssuedDot>> issues = new TreeMap<>();
     private final Map<Key, List<IssuedDot>> byKey = new TreeMap<>();
@@ -51,7 +52,10 @@ public final class History {
         return nowNanos.getAsLong();
     }
 
-    public PartitionId partitionOf(Key key) {
+    /** Takes the newest rules. Only a database that commands alone have written may change its rule. */
+public void follow(PartitionRules rules) { partitioning = new Partitioning(partitioning.partitions(), rules); }
+
+public PartitionId partitionOf(Key key) {
         return partitioning.partitionOf(key);
     }
 

@@ -1,4 +1,6 @@
 package io.dotkv.simulation.machine;
+import io.dotkv.cluster.api.layout.RuleChoice;
+import java.util.Collections;
 
 import io.dotkv.cluster.api.Addresses;
 import io.dotkv.cluster.api.Cluster;
@@ -162,7 +164,7 @@ final class NodeLife {
         return defaults.with(defaults.own().with(context.roleOf(node.id())).in(node.region()))
                 .with(defaults.forming()
                         .withLayout(profile.partitions(), profile.replicas())
-                        .with(profile.counts()));
+                        .with(profile.counts()).with(new RuleChoice(Collections.emptySortedMap(), context.firstRules())));
     }
 
     private static byte[] bytes(RandomSource random, int count) {

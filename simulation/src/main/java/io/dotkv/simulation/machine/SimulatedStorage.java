@@ -123,7 +123,7 @@ final class SimulatedStorage implements Storage {
                         "keep for node " + it.node() + " " + TraceText.of(it.delta()),
                         it,
                         there ->
-                                new Requests.KeepHint(it.registration(), it.node(), it.delta(), it.requestId(), there));
+                                new Requests.KeepHint(it.registration(), it.node(), it.delta(), it.requestId(), there, it.placement()));
             case Requests.Assume _ -> send("assume", call);
             case Requests.DueGroups _ -> send("due groups", call);
             case Requests.Changes _ -> send("changes", call);

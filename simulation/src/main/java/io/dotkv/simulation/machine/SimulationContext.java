@@ -1,4 +1,5 @@
 package io.dotkv.simulation.machine;
+import io.dotkv.kernel.PartitionRules;
 
 import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.cluster.api.layout.RegionReplicas;
@@ -48,6 +49,9 @@ public interface SimulationContext {
     FaultHooks fittings();
 
     ClusterProfile profile();
+
+/** How the databases are partitioned when the cluster forms. */
+default PartitionRules firstRules() { return PartitionRules.BY_KEY; }
 
     /** What a node is to hold of the data. */
     MemberRole roleOf(NodeId node);

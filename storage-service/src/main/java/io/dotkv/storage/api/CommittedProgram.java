@@ -1,4 +1,5 @@
 package io.dotkv.storage.api;
+import io.dotkv.kernel.rules.RuleState;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
@@ -22,7 +23,8 @@ import java.util.SequencedMap;
  *
  * @param epoch the epoch of a <i>tentative</i> program, which is undone if that epoch ends before another replica has
  *     the writes; {@link HomeEpoch#NONE} if the program is final
- * @param placement the version of the layout at the commit of a tentative program
+ * @param placement the version of the layout at the commit. After the first {@linkplain RuleState generation}, a final
+ *     program keeps it too, in the form of a tentative one
  * @param before the rows that a tentative program has changed, as they were before it. They do not leave the storage
  */
 public record CommittedProgram(PackedWrites writes, HomeEpoch epoch, long placement, SequencedMap<Key, Row> before) {
@@ -32,7 +34,12 @@ public record CommittedProgram(PackedWrites writes, HomeEpoch epoch, long placem
         return new CommittedProgram(writes, HomeEpoch.NONE, 0, Collections.emptySortedMap());
     }
 
-    public ProgramId id() {
+    public CommittedProgram asFinal() { return new CommittedProgram(writes, HomeEpoch.NONE, placement, Collections.emptySortedMap()); }
+
+/** Whether a key may be in another partition by now, whose clock must not get the events. */
+public boolean isOutdatedBy(RuleState rules) { return writes.keys().stream().anyMatch(key -> rules.hasChangedAfter(placement, key)); }
+
+public ProgramId id() {
         return ProgramId.of(writes.first().delta());
     }
 
@@ -45,7 +52,7 @@ public record CommittedProgram(PackedWrites writes, HomeEpoch epoch, long placem
     }
 
     public Bytes encode() {
-        if (!isTentative()) {
+        if (!isTentative() && RuleState.generationOf(placement) == 0) {
             return writes.encode();
         }
         ByteWriter writer = new ByteWriter(2 * writes.encode().length());
@@ -53,7 +60,7 @@ public record CommittedProgram(PackedWrites writes, HomeEpoch epoch, long placem
         epoch.writeTo(writer);
         writer.writeVarint(placement);
         writer.writeBytes(writes.encode());
-        writeRows(writer, before);
+        writeRows(writer, isTentative() ? before : Collections.emptySortedMap());
         writer.writeChecksum();
         return Bytes.wrap(writer.toByteArray());
     }

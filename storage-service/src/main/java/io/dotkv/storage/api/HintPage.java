@@ -24,6 +24,7 @@ public record HintPage(List<Hint> hints, SortedMap<Integer, Long> kept) {
      * @param id tells it from the others for that node; higher for later ones
      * @param node the number of the node that the write is for
      * @param requestId the id of the mutation that made the delta
+     * @param placement as in {@link Requests.KeepHint}; 0 for the first rules of the cluster
      */
-    public record Hint(long id, int node, Delta delta, String requestId) {}
+public record Hint(long id, int node, Delta delta, String requestId, long placement) {}
 }

@@ -275,9 +275,11 @@ public final class Requests {
      *     storage refuses a hint under a registration that was {@linkplain NextHints#closed closed}
      * @param node the number of the node that the write is for
      * @param requestId the id of the mutation that made the delta
+     * @param placement the version of a layout whose rules give the partition of the delta
      */
-    public record KeepHint(long registration, int node, Delta delta, String requestId, long deadlineNanos)
-            implements StorageCall.Timed<Long> {}
+public record KeepHint(long registration, int node, Delta delta, String requestId, long deadlineNanos, long placement) implements StorageCall.Timed<Long> {
+/** Under the first rules of the cluster. */
+public KeepHint(long registration, int node, Delta delta, String requestId, long deadlineNanos) { this(registration, node, delta, requestId, deadlineNanos, 0); } }
 
     /**
      * Asks for the next hints that the storage keeps for a node.

@@ -1,4 +1,5 @@
 package io.dotkv.storage.assigned;
+import io.dotkv.kernel.rules.RuleState;
 
 import com.google.common.util.concurrent.AtomicLongMap;
 import io.dotkv.kernel.Actor;
@@ -105,7 +106,9 @@ public final class StorageState {
      * @param needed the vote that the replica must have
      */
     public Lookup find(Key key, long placement, Vote needed) {
-        PartitionId partition = partitioning.partitionOf(key);
+        Refusal byRules = refusalByRules(key, placement);
+if (byRules != null) { return new NotTaken(byRules); }
+PartitionId partition = partitioning.partitionOf(key);
         if (!(find(partition) instanceof Found found)) {
             return new NotTaken(notHeld(partition));
         }
@@ -115,7 +118,16 @@ public final class StorageState {
         return !found.replica.reading().vote().covers(needed) ? new NotTaken(notVoting(partition)) : found;
     }
 
-    public PartitionId partitionOf(Key key) {
+    /** Null unless the database of a key is closed, or the sender of a request may mean another partition. */
+private @Nullable Refusal refusalByRules(Key key, long placement) {
+RuleState rules = assignment.rules();
+if (rules.isClosed(key)) {
+return refuse(Refusal.Reason.STALE_PLACEMENT, "database " + RuleState.databaseOf(key) + " is closed while its rule of partitioning changes");
+}
+return rules.hasChangedAfter(placement, key) || rules.isBehind(placement(), placement) ? stale(placement) : null;
+}
+
+public PartitionId partitionOf(Key key) {
         return partitioning.partitionOf(key);
     }
 

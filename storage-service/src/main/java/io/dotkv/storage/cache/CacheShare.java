@@ -94,8 +94,7 @@ final class CacheShare {
         return new CacheSize(limit, 0, pinnedBytes, evictableBytes);
     }
 
-    boolean isFor(CacheRule wanted, SortedSet<PartitionId> served) {
-        return limit.equals(wanted) && partitions.equals(served);
+    boolean isFor(CacheRule wanted, SortedSet<PartitionId> served, Partitioning present) { return partitioning.equals(present) && limit.equals(wanted) && partitions.equals(served);
     }
 
     CacheRule.Ranking ranking() {

@@ -90,7 +90,7 @@ public final class Caches {
         List<CacheShare> busy = new ArrayList<>();
         for (CacheRule limit : request.limits()) {
             CacheShare share = shares.get(limit.database());
-            if (share == null || !share.isFor(limit, request.partitions())) {
+            if (share == null || !share.isFor(limit, request.partitions(), partitioning)) {
                 share = new CacheShare(limit, request, partitioning, view, uses.get());
             } else {
                 share.follow(request);

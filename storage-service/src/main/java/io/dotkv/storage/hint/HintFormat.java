@@ -1,4 +1,5 @@
 package io.dotkv.storage.hint;
+import io.dotkv.kernel.rules.RuleState;
 
 import io.dotkv.kernel.AttemptFacts;
 import io.dotkv.kernel.Bytes;
@@ -23,7 +24,8 @@ import java.util.List;
  *
  * <pre>
  * key    2 bytes partition 65,535, byte 254, 4 bytes node, 8 bytes id
- * value  byte version, in version 2 the facts of the attempt, bytes key, bytes request id,
+ * value  after the first generation of layouts, byte 3 and varint placement;
+ *        byte version, in version 2 the facts of the attempt, bytes key, bytes request id,
  *        bytes row (the leaves and the context),
  *        varint events, per event: varint node, varint boot, varint counter; if the write has a record in the history,
  *        bytes key and bytes row of that; 4 bytes CRC-32C of all before
@@ -31,7 +33,7 @@ import java.util.List;
  */
 final class HintFormat {
     private static final int VERSION = 1;
-    private static final int RANKED_VERSION = 2;
+    private static final int RANKED_VERSION = 2; private static final int PLACED = 3;
     private static final byte[] PLACE = {(byte) 0xff, (byte) 0xff, (byte) 0xfe};
     private static final int NODE_AT = PLACE.length;
     private static final int ID_AT = NODE_AT + Integer.BYTES;
@@ -64,9 +66,10 @@ final class HintFormat {
         return ByteBuffer.wrap(key).getLong(ID_AT);
     }
 
-    static byte[] encode(Delta delta, String requestId) {
+    static byte[] encode(Delta delta, String requestId, long placement) {
         ByteWriter writer = new ByteWriter((int) Math.min(1 << 20, delta.weightBytes() + 64));
-        writer.writeByte(delta.attempt() == null ? VERSION : RANKED_VERSION);
+        if (RuleState.generationOf(placement) > 0) { writer.writeByte(PLACED); writer.writeVarint(placement); }
+writer.writeByte(delta.attempt() == null ? VERSION : RANKED_VERSION);
         if (delta.attempt() != null) {
             AttemptEncoding.write(writer, delta.attempt());
         }
@@ -85,7 +88,7 @@ final class HintFormat {
 
     static Hint decode(byte[] key, byte[] value) throws MalformedException {
         ByteReader reader = ByteReader.checked(value);
-        int version = reader.readByte();
+        int version = reader.readByte(); long placement = 0; if (version == PLACED) { placement = reader.readVarint(); version = reader.readByte(); }
         if (version != VERSION && version != RANKED_VERSION) {
             throw new MalformedException("a hint of unknown version " + version);
         }
@@ -106,7 +109,7 @@ final class HintFormat {
                 delta = delta.withHistory(new Delta(recordKey, record.leaves(), record.context(), List.of()));
             }
             reader.expectEnd();
-            return new Hint(idOf(key), nodeOf(key), delta, requestId);
+            return new Hint(idOf(key), nodeOf(key), delta, requestId, placement);
         } catch (IllegalArgumentException e) {
             throw new MalformedException(String.valueOf(e.getMessage()));
         }

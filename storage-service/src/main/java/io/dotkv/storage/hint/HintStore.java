@@ -56,7 +56,7 @@ public final class HintStore {
 
     /** Keeps a write durably; the answer is how many are kept. */
     public Outcome<Long> keep(Requests.KeepHint request) {
-        byte[] value = HintFormat.encode(request.delta(), request.requestId());
+        byte[] value = HintFormat.encode(request.delta(), request.requestId(), request.placement());
         long id;
         synchronized (this) {
             count();
@@ -118,7 +118,9 @@ public final class HintStore {
         return kept.values().stream().mapToLong(Long::longValue).sum();
     }
 
-    /** The size of all hints. */
+    public synchronized boolean isEmpty() { count(); return kept.isEmpty(); }
+
+/** The size of all hints. */
     public synchronized long bytes() {
         return bytes;
     }

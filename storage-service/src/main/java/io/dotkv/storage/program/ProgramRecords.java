@@ -94,7 +94,7 @@ final class ProgramRecords {
     /** Stores a tentative program as a final one, and waits for the disk. Null if that has failed. */
     @Nullable
     Stored makeFinal(Stored tentative) {
-        Stored record = new Stored(tentative.slot, CommittedProgram.ofFinal(tentative.program.writes()));
+        Stored record = new Stored(tentative.slot, tentative.program.asFinal());
         Engine.Batch batch = new Engine.Batch();
         batch.put(record.key(), record.program.encode().array());
         try {

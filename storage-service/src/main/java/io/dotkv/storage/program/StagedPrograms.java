@@ -1,4 +1,5 @@
 package io.dotkv.storage.program;
+import io.dotkv.kernel.rules.RuleState;
 
 import com.google.common.collect.Iterables;
 import io.dotkv.commands.KeyRequest;
@@ -155,7 +156,11 @@ public final class StagedPrograms implements Holders.Programs {
         return program == null || program.isOver() ? null : program;
     }
 
-    /** Whether a program that may still be undone has written any row of this row's key. */
+    /** Whether any program here has written a key of a database. */
+public boolean haveWritten(int database) {
+return listed().stream().flatMap(program -> program.keys().stream()).anyMatch(key -> RuleState.databaseOf(key) == database); }
+
+/** Whether a program that may still be undone has written any row of this row's key. */
     public boolean isUndecided(Key row) {
         StagedProgram program = writerOf(row);
         return program != null && program.isUndecided();

@@ -56,7 +56,8 @@ final class Discovery implements Nodes {
     private final Map<Endpoint, ClientInterceptor> addressing = new ConcurrentHashMap<>();
     private volatile Routes routes;
     private List<List<String>> layout = List.of();
-    private String clusterId = "";
+    private List<String> rules = List.of();
+private String clusterId = "";
     private long layoutVersion;
     private boolean isFetchingLayout;
     private long ticks;
@@ -88,7 +89,7 @@ final class Discovery implements Nodes {
     Discovery(List<Endpoint> given, Channels channels) {
         this.channels = channels;
         given.forEach(endpoint -> contacts.put(endpoint, new Contact(endpoint, true)));
-        routes = new Routes(given, Map.of(), layout);
+        routes = new Routes(given, Map.of(), layout, rules);
     }
 
     @Override
@@ -286,7 +287,7 @@ final class Discovery implements Nodes {
                 .whenComplete((fetched, thrown) -> {
                     isFetchingLayout = false;
                     if (fetched != null && of.equals(clusterId) && !contacts.isEmpty()) {
-                        layoutVersion = fetched.getVersion();
+                        layoutVersion = fetched.getVersion(); rules = fetched.getPartitionByList();
                         layout = fetched.getPartitionsList().stream()
                                 .map(partition -> List.copyOf(partition.getNodesList()))
                                 .toList();
@@ -307,6 +308,6 @@ final class Discovery implements Nodes {
         usable.stream()
                 .filter(contact -> contact.isAnswering && !isFar.test(contact))
                 .forEach(contact -> answering.putIfAbsent(contact.node, contact.endpoint));
-        routes = new Routes(usable.stream().map(contact -> contact.endpoint).toList(), answering, layout);
+        routes = new Routes(usable.stream().map(contact -> contact.endpoint).toList(), answering, layout, rules);
     }
 }

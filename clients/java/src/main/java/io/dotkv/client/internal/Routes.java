@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class Routes {
     private final List<Endpoint> all;
     private final Map<String, Endpoint> answering;
-    private final List<List<String>> layout;
+    private final List<List<String>> layout; private final KeyPartitions partitions;
     private final AtomicReferenceArray<List<Endpoint>> known;
 
     /**
@@ -25,7 +25,7 @@ public final class Routes {
      * @param answering those that may be preferred as replicas, by the names of their nodes
      * @param layout the names of the replicas of each partition; empty while it is not known
      */
-    Routes(List<Endpoint> all, Map<String, Endpoint> answering, List<List<String>> layout) {
+    Routes(List<Endpoint> all, Map<String, Endpoint> answering, List<List<String>> layout, List<String> rules) { this.partitions = new KeyPartitions(layout.size(), rules);
         this.all = all;
         this.answering = answering;
         this.layout = layout;
@@ -42,7 +42,7 @@ public final class Routes {
         if (key == null || layout.isEmpty()) {
             return all;
         }
-        int partition = partitionOf(key, layout.size());
+        int partition = partitions.of(key);
         List<Endpoint> order = known.get(partition);
         if (order == null) {
             order = orderOf(layout.get(partition));

@@ -161,6 +161,16 @@ public final class NumberedLayout {
         return ruleState;
     }
 
+    /** The next version, which is also that of every placement. No partition may be moving. */
+    public NumberedLayout renewed() {
+        return next(Arrays.stream(placements).map(placement -> placement.renewed(version + 1)).toArray(Placement[]::new));
+    }
+
+    /** The same under the first version of the next {@linkplain RuleState generation}. */
+    public NumberedLayout inNextGeneration() {
+        return new NumberedLayout(RuleState.nextGeneration(version), replicas, placements, homes, ruleState);
+    }
+
     /** The same version with other rules. */
     public NumberedLayout with(RuleState others) {
         return new NumberedLayout(version, replicas, placements, homes, others);

@@ -165,6 +165,9 @@ public final class Placement {
         return false;
     }
 
+    /** The same replicas, which refuse the requests of all earlier layouts. */
+    Placement renewed(long newVersion) { return new Placement(newVersion, phase, current, next, former); }
+
     /** The partition begins to move to these members. */
     Placement moved(long newVersion, int[] target) {
         return new Placement(newVersion, Phase.JOINING, current, target, former);

@@ -14,7 +14,7 @@ public sealed interface StateChange
                 RetirementChange,
                 AccessChange,
                 SettingsChange,
-                DatabaseChange,
+                DatabaseChange, RuleChange,
                 StateChange.Nothing {
     /** What comes of it. Nothing but the state and the wish decides. */
     Outcome apply(ClusterState state);

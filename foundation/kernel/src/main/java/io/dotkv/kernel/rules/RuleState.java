@@ -38,7 +38,7 @@ public record RuleState(
     private static final long GENERATION = 1_000_000;
 
     /**
-     * @param id the version of the agreed state with which the change began
+     * @param id the revision of the settings with which the change began
      * @param isClosed whether replicas refuse the keys of the database
      */
     public record Pending(long id, int database, PartitionRule target, boolean isClosed) {}
@@ -94,6 +94,11 @@ public record RuleState(
     /** Whether the database of a row has got another rule after the layout of this version. */
     public boolean hasChangedAfter(long version, Key row) {
         return !since.isEmpty() && since.getOrDefault(databaseOf(row), 0L) > version;
+    }
+
+    /** Whether any database has got another rule after the layout of this version. */
+    public boolean hasChangedAfter(long version) {
+        return since.values().stream().anyMatch(first -> first > version);
     }
 
     /**

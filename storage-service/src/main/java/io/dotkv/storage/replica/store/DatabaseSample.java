@@ -1,4 +1,6 @@
 package io.dotkv.storage.replica.store;
+import io.dotkv.storage.api.Partitioning;
+import io.dotkv.kernel.PartitionRule;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
@@ -29,7 +31,7 @@ public final class DatabaseSample {
     }
 
     /** The databases that have keys, scaled from the held partitions to all. Reads the disk. */
-    public static List<DatabaseSize> of(Engine engine, List<PartitionId> held, int partitions, long wallMillis) {
+    public static List<DatabaseSize> of(Engine engine, List<PartitionId> held, Partitioning partitioning, long wallMillis) {
         boolean hasFurther =
                 KeySample.of(engine, held, DatabaseKeys.PREFIX, (_, _) -> {}).keys() > 0;
         List<DatabaseSize> sizes = new ArrayList<>();
@@ -38,7 +40,8 @@ public final class DatabaseSample {
             Bytes prefix = database == DatabaseSize.STRICT ? KeySpace.KEYS.prefix() : DatabaseKeys.prefix(database);
             long allRows = KeySample.of(engine, held, prefix, sample::add).keys();
             if (sample.keys > 0) {
-                double scale = (double) allRows / sample.rows * partitions / held.size();
+                boolean isOnePiece = database != DatabaseSize.STRICT && partitioning.rules().of(database) == PartitionRule.DATABASE;
+double scale = (double) allRows / sample.rows * (isOnePiece ? held.size() : partitioning.partitions()) / held.size();
                 sizes.add(new DatabaseSize(
                         database,
                         Math.round(sample.keys * scale),

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /**
  * The number of keys in some partitions; a group of strict keys counts as one. Few keys are counted exactly. Of many, a
- * bounded sample is counted, and scaled: keys are spread evenly over partitions.
+ * bounded sample is counted, and scaled by partitions if they are alike, and otherwise by bytes.
  *
  * @param rowsRead the work that it took
  */
@@ -25,6 +25,9 @@ public record KeySample(long keys, long rowsRead) {
 
     /** Fewer rows in whole partitions say less than their share of the bytes. */
     private static final int SIGNIFICANT_ROWS = 1_000;
+
+/** A partition with twice the mean of rows, and so many more, shows that the keys are not spread evenly. */
+private static final int CHANCE_ROWS = 32;
 
     /** An engine may keep such rows apart from their keys, and then cannot measure a range of a few. */
     private static final int LARGE_ROW_BYTES = 16 << 10;
@@ -41,13 +44,14 @@ public record KeySample(long keys, long rowsRead) {
     /** @param sampled is given each row that is read */
     static KeySample of(Engine engine, List<PartitionId> partitions, Bytes prefix, BiConsumer<Key, byte[]> sampled) {
         long rows = 0;
-        long bytes = 0;
+        long bytes = 0; long mostOfOne = 0;
         for (int whole = 0; whole < partitions.size(); whole++) {
             long rowsOfWhole = rows;
             try (RowFinder finder = new RowFinder(engine, partitions.get(whole), Bytes.EMPTY, prefix, ScanRange.ALL)) {
                 for (Key key = finder.next(); key != null; key = finder.next(), rows++) {
-                    if (rows >= MAX_ROWS || bytes >= MAX_BYTES) {
-                        double keys = rowsOfWhole >= SIGNIFICANT_ROWS
+                    mostOfOne = Math.max(mostOfOne, rows - rowsOfWhole);
+if (rows >= MAX_ROWS || bytes >= MAX_BYTES) {
+                        double keys = rowsOfWhole >= SIGNIFICANT_ROWS && mostOfOne <= 2 * rowsOfWhole / whole + CHANCE_ROWS
                                 ? (double) rowsOfWhole * partitions.size() / whole
                                 : bytes / rows >= LARGE_ROW_BYTES
                                         ? rows / shareOfLargeRows(engine, bytes, whole, partitions.size())

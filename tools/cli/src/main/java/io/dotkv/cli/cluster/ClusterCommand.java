@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
             ClusterRebalanceCommand.class,
             ClusterReplicasCommand.class,
             ClusterSetCommand.class,
-            ClusterDatabaseCommand.class,
+            ClusterDatabaseCommand.class, ClusterPartitionByCommand.class,
             JoinTokenCommand.class,
             ClusterRemoveCommand.class,
             ClusterGiveUpCommand.class,
@@ -28,6 +28,6 @@ public final class ClusterCommand implements Runnable {
     @Override
     public void run() {
         throw new UsageException(
-                "missing subcommand: nodes, layout, status, converge, plan, moves, rebalance, replicas, set, database, remove, give-up, leave or recover");
+                "missing subcommand: nodes, layout, status, converge, plan, moves, rebalance, replicas, set, database, partition-by, remove, give-up, leave or recover");
     }
 }

@@ -1,4 +1,5 @@
 package io.dotkv.cli.cluster;
+import io.dotkv.client.admin.cluster.RuleOutcome;
 
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.Json;
@@ -20,8 +21,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "database",
         description = {
-            "Shows the settings of the numbered databases, or gives one of them a region.",
-            "That region then runs all commands of the database, so that counters, locks and queues work across "
+            "Shows the settings of the numbered databases, or gives one of them a region or a rule of partitioning.", "A region runs all commands of its database, so that counters, locks and queues work across "
                     + "regions. Other regions refuse those commands while they cannot reach it."
         })
 final class ClusterDatabaseCommand extends WriteCommand {
@@ -38,6 +38,9 @@ final class ClusterDatabaseCommand extends WriteCommand {
                     + "All nodes must be up. Default: no change.")
     private @Nullable String region;
 
+@Option(names = "--partition-by", paramLabel = "RULE", description = "Partition the database by key, slot or database. It must be empty, and all nodes must be up. " + "Default: no change.")
+private @Nullable String rule;
+
     @Mixin
     private OutputOption output = new OutputOption();
 
@@ -49,7 +52,13 @@ final class ClusterDatabaseCommand extends WriteCommand {
         UsageException.refuse(number != null && (number < 0 || number > LAST), "a database is 0 to " + LAST);
         UsageException.refuse(region != null && number == null, "--region needs the number of a database");
         UsageException.refuse("".equals(region), "--region is the name of a region, or none");
-        try (DotKv db = options.open()) {
+        UsageException.refuse(rule != null && (number == null || region != null), "--partition-by needs the number of a database, and no --region");
+UsageException.refuse(rule != null && !rule.matches(ClusterPartitionByCommand.RULES), "--partition-by is key, slot or database");
+try (DotKv db = options.open()) {
+if (number != null && rule != null) {
+RuleOutcome outcome = db.admin().cluster().partitionBy(number, rule);
+show(List.of(outcome.database()));
+return ClusterPartitionByCommand.report(outcome, rule, console); }
             if (number != null && region != null) {
                 String wanted = region.equals(DatabaseReport.NONE) ? "" : region;
                 return changed(db.admin().cluster().setDatabaseRegion(number, wanted), wanted);

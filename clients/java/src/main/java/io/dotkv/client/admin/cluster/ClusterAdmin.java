@@ -71,6 +71,14 @@ public final class ClusterAdmin {
     }
 
     /**
+     * Gives an empty database another rule of partitioning, and waits up to two minutes for the outcome. It is refused
+     * while a member is down, or partitions move.
+     *
+     * @param rule {@code key}, {@code slot} or {@code database}
+     */
+    public RuleOutcome partitionBy(int database, String rule) { return Blocking.await(async.partitionBy(database, rule)); }
+
+    /**
      * Asks every member in which databases two regions have written several fields of the same hash concurrently since
      * its start, as when both add a job under one id.
      */

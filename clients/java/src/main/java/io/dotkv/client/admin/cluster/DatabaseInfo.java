@@ -14,6 +14,8 @@ import java.util.Optional;
  * @param awaitedNodes during a handover, the members that may still run its commands
  * @param maxBytes its {@code maxmemory}; 0 for no limit
  * @param evictionPolicy its {@code maxmemory-policy}
+ * @param partitionBy how its keys are assigned to partitions: {@code key}, {@code slot} or {@code database}
+ * @param nextPartitionBy present during a change of that rule: the rule that it is to get
  */
 public record DatabaseInfo(
         int number,
@@ -22,7 +24,7 @@ public record DatabaseInfo(
         Optional<String> nextRegion,
         List<String> awaitedNodes,
         long maxBytes,
-        String evictionPolicy) {
+        String evictionPolicy, String partitionBy, Optional<String> nextPartitionBy) {
 
     static DatabaseInfo decode(Database database) {
         return new DatabaseInfo(
@@ -32,6 +34,6 @@ public record DatabaseInfo(
                 database.hasNextRegion() ? Optional.of(database.getNextRegion()) : Optional.empty(),
                 List.copyOf(database.getAwaitedNodesList()),
                 database.getMaxBytes(),
-                database.getEvictionPolicy());
+                database.getEvictionPolicy(), database.getPartitionBy(), Optional.of(database.getNextPartitionBy()).filter(rule -> !rule.isEmpty()));
     }
 }

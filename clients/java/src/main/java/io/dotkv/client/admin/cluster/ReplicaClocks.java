@@ -1,4 +1,6 @@
 package io.dotkv.client.admin.cluster;
+import io.dotkv.client.internal.KeyPartitions;
+import io.dotkv.proto.cluster.v1.GetLayoutResponse;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
@@ -30,12 +32,15 @@ import java.util.concurrent.CompletableFuture;
 
 /** Which writes the replicas on some nodes had at one time, see {@link ClusterAdmin#clocks}. Immutable. */
 public final class ReplicaClocks {
-    private final String clusterId;
-    private final int partitions;
+    /** Replaces the field partitions, so that a release without rules refuses the text. */
+private static final String WITH_RULES = "partitions_with_rules";
+
+private final String clusterId;
+    private final KeyPartitions partitions;
     private final SortedMap<String, GetClocksResponse> byNode;
     private final Map<Integer, List<DotSet>> byPartition = new HashMap<>();
 
-    ReplicaClocks(String clusterId, int partitions, SortedMap<String, GetClocksResponse> byNode) {
+    ReplicaClocks(String clusterId, KeyPartitions partitions, SortedMap<String, GetClocksResponse> byNode) {
         this.clusterId = clusterId;
         this.partitions = partitions;
         this.byNode = byNode;
@@ -53,10 +58,11 @@ public final class ReplicaClocks {
                 .map(ClusterSurvey.View::cluster)
                 .max(Comparator.comparingInt(GetClusterResponse::getPartitions))
                 .orElseThrow();
-        return survey.askMembers(
+        CompletableFuture<List<String>> rules = survey.inCluster().map(node -> node.call(MoveSurvey.LAYOUT).<List<String>>thenApply(GetLayoutResponse::getPartitionByList)).orElseGet(() -> CompletableFuture.completedFuture(List.of()));
+return survey.askMembers(
                         Addresses::getStorage,
                         Call.read(StorageServiceGrpc.getGetClocksMethod(), GetClocksRequest.getDefaultInstance()))
-                .thenApply(answers -> new ReplicaClocks(cluster.getClusterId(), cluster.getPartitions(), answers));
+                .thenCombine(rules, (answers, known) -> new ReplicaClocks(cluster.getClusterId(), new KeyPartitions(cluster.getPartitions(), known), answers));
     }
 
     /** The cluster that the nodes belong to. */
@@ -86,7 +92,7 @@ public final class ReplicaClocks {
 
     /** Whether any of the replicas had the write of a leaf of this key, or of an element of its collection. */
     public boolean contains(Bytes key, StoredRow.Leaf leaf) {
-        return byPartition.getOrDefault(Routes.partitionOf(Messages.of(key), partitions), List.of()).stream()
+        return byPartition.getOrDefault(partitions.of(Messages.of(key)), List.of()).stream()
                 .anyMatch(clock -> contains(clock, leaf));
     }
 
@@ -123,7 +129,8 @@ public final class ReplicaClocks {
         });
         JsonObject all = new JsonObject();
         all.addProperty("cluster_id", clusterId);
-        all.addProperty("partitions", partitions);
+        if (partitions.rules().isEmpty()) { all.addProperty("partitions", partitions.partitions()); } else {
+all.addProperty(WITH_RULES, partitions.partitions()); all.addProperty("partition_by", String.join(",", partitions.rules())); }
         all.add("nodes", nodes);
         return all.toString();
     }
@@ -136,7 +143,9 @@ public final class ReplicaClocks {
     public static ReplicaClocks parse(String json) {
         try {
             JsonObject all = JsonParser.parseString(json).getAsJsonObject();
-            if (!all.has("cluster_id") || !all.has("partitions") || !all.has("nodes")) {
+            List<String> rules = all.has("partition_by") ? List.of(all.get("partition_by").getAsString().split(",", -1)) : List.of();
+String count = rules.isEmpty() ? "partitions" : WITH_RULES;
+if (!all.has("cluster_id") || !all.has(count) || !all.has("nodes")) {
                 throw new IllegalArgumentException("it lacks one of the fields cluster_id, partitions and nodes");
             }
             SortedMap<String, GetClocksResponse> byNode = new TreeMap<>();
@@ -149,7 +158,7 @@ public final class ReplicaClocks {
                 byNode.put(node, clocks.build());
             }
             return new ReplicaClocks(
-                    all.get("cluster_id").getAsString(), all.get("partitions").getAsInt(), byNode);
+                    all.get("cluster_id").getAsString(), new KeyPartitions(all.get(count).getAsInt(), rules), byNode);
         } catch (JsonParseException
                 | IllegalStateException
                 | UnsupportedOperationException
