@@ -41,4 +41,24 @@ class DatabaseCommandTest extends FakeClusterTest {
 
         assertThat(cluster.membership.changes).isEmpty();
     }
+
+    @Test
+    void bothSpellingsChangeARule() {
+        cluster.membership.database =
+                Database.newBuilder().setPartitionBy("slot").build();
+        List.of(
+                        "partition-by 16=key",
+                        "partition-by slot",
+                        "database --partition-by key",
+                        "database 0 --partition-by x")
+                .forEach(words -> expect(2, "cluster " + words));
+        expect(0, "cluster partition-by 0=slot");
+        assertThat(expect(0, "cluster database 0 --partition-by slot").out()).contains("slot");
+        assertThat(cluster.membership.changes)
+                .hasSize(2)
+                .containsOnly(UpdateDatabaseRequest.newBuilder()
+                        .setDatabase(0)
+                        .setPartitionBy("slot")
+                        .build());
+    }
 }

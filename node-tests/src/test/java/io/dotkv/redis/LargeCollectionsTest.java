@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.client.DotKv;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.PartitionRule;
+import io.dotkv.kernel.PartitionRules;
 import io.dotkv.launcher.RespClient;
 import io.dotkv.launcher.node.SharedNode;
 import io.dotkv.storage.api.Partitioning;
@@ -20,7 +22,7 @@ class LargeCollectionsTest {
 
     @Test
     void theContextOfAnotherKeyDoesNotHideElements() {
-        Partitioning partitioning = new Partitioning(16);
+        Partitioning partitioning = new Partitioning(16, PartitionRules.all(PartitionRule.SLOT));
         String neighbour = IntStream.range(0, 1_000)
                 .mapToObj(Integer::toString)
                 .filter(key -> partitioning.partitionOf(Key.of(key)).equals(partitioning.partitionOf(Key.of("s"))))

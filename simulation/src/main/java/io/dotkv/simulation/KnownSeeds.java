@@ -42,7 +42,9 @@ public final class KnownSeeds {
         for (String kind : kinds.subList(1, kinds.size())) {
             if (kind.equals("REGIONS")) {
                 options = options.withRegions();
-            } else if (kind.equals("RULES")) { options = options.withRules(); } else if (Enums.getIfPresent(SimulatedEngine.class, kind).isPresent()) {
+            } else if (kind.equals("RULES")) {
+                options = options.withRules();
+            } else if (Enums.getIfPresent(SimulatedEngine.class, kind).isPresent()) {
                 options = options.with(SimulatedEngine.valueOf(kind));
             } else {
                 options = options.with(RunOptions.Workload.valueOf(kind));

@@ -1,5 +1,4 @@
 package io.dotkv.simulation;
-import io.dotkv.simulation.workload.RuleClients;
 
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.SeededRandom;
@@ -20,6 +19,7 @@ import io.dotkv.simulation.workload.LocalRedisClients;
 import io.dotkv.simulation.workload.OrderClients;
 import io.dotkv.simulation.workload.RedisClients;
 import io.dotkv.simulation.workload.RegionalClients;
+import io.dotkv.simulation.workload.RuleClients;
 import io.dotkv.simulation.workload.StrictClients;
 import io.dotkv.simulation.workload.TicketClients;
 import io.dotkv.storage.api.feed.FeedFilter;
@@ -60,10 +60,14 @@ public final class Run {
             clients.add(new SimulatedClient("c" + number, world));
         }
         this.others = new ArrayList<>(clientsOf(options));
-// A change of the layout makes local requests wait for other regions.
-if (options.rules() && !shape.regions().isCalmInside()) { others.add(new RuleClients(clientPorts())); } }
+        // A change of the layout makes local requests wait for other regions.
+        if (options.rules() && !shape.regions().isCalmInside()) {
+            others.add(new RuleClients(clientPorts()));
+        }
+    }
 
-private List<CheckedClients> clientsOf(RunOptions options) { return switch (options.workload()) {
+    private List<CheckedClients> clientsOf(RunOptions options) {
+        return switch (options.workload()) {
             case BASIC -> DeletingClient.takesPart(seed) ? List.of(new DeletingClient(clientPorts())) : List.of();
             case STRICT -> List.of(new StrictClients(clientPorts()), new BurstClients(clientPorts()));
             case REDIS ->

@@ -24,7 +24,8 @@ public record RunOptions(
         Optional<Consumer<String>> trace,
         Workload workload,
         SimulatedEngine engine,
-        boolean regions, boolean rules) {
+        boolean regions,
+        boolean rules) {
     /** Which clients there are besides those of plain values and data types. */
     public enum Workload {
         /** No others. */
@@ -60,7 +61,8 @@ public record RunOptions(
                 Optional.empty(),
                 Workload.BASIC,
                 SimulatedEngine.MODEL,
-                false, false);
+                false,
+                false);
     }
 
     public RunOptions withNodes(int count) {
@@ -72,9 +74,12 @@ public record RunOptions(
     }
 
     public RunOptions withRegions() {
-        return new RunOptions(nodes, dataLoss, fittings, trace, workload, engine, true, rules); }
+        return new RunOptions(nodes, dataLoss, fittings, trace, workload, engine, true, rules);
+    }
 
-public RunOptions withRules() { return new RunOptions(nodes, dataLoss, fittings, trace, workload, engine, regions, true); }
+    public RunOptions withRules() {
+        return new RunOptions(nodes, dataLoss, fittings, trace, workload, engine, regions, true);
+    }
 
     public RunOptions withFittings(FaultHooks other) {
         return new RunOptions(nodes, dataLoss, other, trace, workload, engine, regions, rules);

@@ -1,8 +1,4 @@
 package io.dotkv.simulation;
-import io.dotkv.simulation.workload.RuleClients;
-import io.dotkv.kernel.ports.SeededRandom;
-import io.dotkv.kernel.PartitionRules;
-import io.dotkv.kernel.DatabaseKeys;
 
 import io.dotkv.cluster.api.Agreement;
 import io.dotkv.cluster.api.Cluster;
@@ -13,9 +9,12 @@ import io.dotkv.cluster.api.state.ClusterState;
 import io.dotkv.cluster.api.state.LayoutPlan;
 import io.dotkv.cluster.api.state.MemberRole;
 import io.dotkv.kernel.Actor;
+import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.PartitionRules;
 import io.dotkv.kernel.ports.RandomSource;
+import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.simulated.SimulatedTime;
 import io.dotkv.kernel.simulated.SimulatedTime.SimulatedProcess;
 import io.dotkv.replication.api.AppliedWrite;
@@ -42,6 +41,7 @@ import io.dotkv.simulation.machine.SimulatedDisk;
 import io.dotkv.simulation.machine.SimulatedEngine;
 import io.dotkv.simulation.machine.SimulatedNode;
 import io.dotkv.simulation.machine.SimulationContext;
+import io.dotkv.simulation.workload.RuleClients;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.StampedWrite;
 import io.dotkv.storage.local.StorageSettings;
@@ -65,7 +65,8 @@ public final class World implements SimulationContext {
     private final FaultHooks fittings;
     private final Trace trace;
     private final NodeNetwork network;
-    private final History history; private final PartitionRules firstRules;
+    private final History history;
+    private final PartitionRules firstRules;
     private final List<SimulatedNode> nodes = new ArrayList<>();
     private final Map<NodeId, SimulatedNode> byId = new HashMap<>();
 
@@ -86,22 +87,27 @@ public final class World implements SimulationContext {
         this.network = new NodeNetwork(time, random.fork(), trace, shape.weather());
         this.history = new History(shape.partitions(), shape.losses(), time::monotonicNanos);
         this.firstRules = options.rules() ? drawRules(new SeededRandom(~seed)) : PartitionRules.BY_KEY;
-history.follow(firstRules);
-this.invariants = new InvariantMonitor(history, shape, trace);
+        history.follow(firstRules);
+        this.invariants = new InvariantMonitor(history, shape, trace);
         addNodes(options.engine());
         lateNodes().forEach(SimulatedNode::withhold);
         this.operator = shape.members().isNone() ? Optional.empty() : Optional.of(new Operator(this));
     }
 
     private static PartitionRules drawRules(RandomSource own) {
-PartitionRules rules = PartitionRules.BY_KEY;
-for (int database = 0; database < DatabaseKeys.COUNT; database++) { rules = rules.with(database, RuleClients.anyRule(own)); }
-return rules; }
+        PartitionRules rules = PartitionRules.BY_KEY;
+        for (int database = 0; database < DatabaseKeys.COUNT; database++) {
+            rules = rules.with(database, RuleClients.anyRule(own));
+        }
+        return rules;
+    }
 
-@Override
-public PartitionRules firstRules() { return firstRules; }
+    @Override
+    public PartitionRules firstRules() {
+        return firstRules;
+    }
 
-private void addNodes(SimulatedEngine engine) {
+    private void addNodes(SimulatedEngine engine) {
         for (RegionProfile.Site site : shape.regions().sites()) {
             for (int count = 0; count < site.nodes(); count++) {
                 addNode(site.name() + (nodesIn(site.name()).size() + 1), site.name(), engine);
@@ -377,7 +383,8 @@ private void addNodes(SimulatedEngine engine) {
         if (newest == null || state.version() > newest.version()) {
             boolean isMove =
                     newest != null && layout.version() > newest.layout().version();
-            newest = state; history.follow(layout.rules());
+            newest = state;
+            history.follow(layout.rules());
             state.regions().givenUp().stream()
                     .flatMap(region -> nodesIn(region).stream())
                     .forEach(node -> {

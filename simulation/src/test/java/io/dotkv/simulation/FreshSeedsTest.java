@@ -61,7 +61,8 @@ class FreshSeedsTest {
 
     private static RunOptions optionsOf(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
-        RunOptions options = RunOptions.defaults().withRules()
+        RunOptions options = RunOptions.defaults()
+                .withRules()
                 .with(oneOf(RunOptions.Workload.values(), random))
                 .with(oneOf(SimulatedEngine.values(), random));
         options = random.nextInt(3) == 0 ? options.withRegions() : options;

@@ -185,7 +185,8 @@ public final class SimulatedCluster implements AutoCloseable {
                 Optional.ofNullable(TRACE),
                 RunOptions.Workload.BASIC,
                 setup.engine,
-                !setup.regions.isNone(), false);
+                !setup.regions.isNone(),
+                false);
         world = new World(7, random, setup.profile(PARTITIONS), options);
         driver = new WorldDriver(world, new AtomicLong());
         nodes = world.nodes().stream().map(node -> new ScriptedNode(this, node)).toList();

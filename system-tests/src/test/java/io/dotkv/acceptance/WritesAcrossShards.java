@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.PartitionRule;
+import io.dotkv.kernel.PartitionRules;
 import io.dotkv.launcher.RespClient;
 import io.dotkv.storage.api.Partitioning;
 import io.dotkv.storage.assigned.StorageState;
@@ -30,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * {@code --metrics}, several shards, and the default number of partitions.
  */
 final class WritesAcrossShards implements Workload {
-    private static final Partitioning PARTITIONING = new Partitioning(256);
+    private static final Partitioning PARTITIONING = new Partitioning(256, PartitionRules.all(PartitionRule.SLOT));
     private static final int REPLICAS = 3;
     private static final int SETS = 4;
     private static final List<Form> FORMS = List.of(Form.values());

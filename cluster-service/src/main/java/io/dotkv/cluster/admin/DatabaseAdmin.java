@@ -1,19 +1,19 @@
 package io.dotkv.cluster.admin;
-import io.dotkv.cluster.api.state.ClusterState;
-import io.dotkv.kernel.PartitionRule;
-import io.dotkv.kernel.PartitionRules;
-import io.dotkv.cluster.api.state.RuleChange;
 
 import io.dotkv.cluster.api.Agreement;
 import io.dotkv.cluster.api.Cluster;
 import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.cluster.api.Member;
+import io.dotkv.cluster.api.state.ClusterState;
 import io.dotkv.cluster.api.state.DatabaseChange;
 import io.dotkv.cluster.api.state.DatabaseRegion;
 import io.dotkv.cluster.api.state.RegisteredMember;
+import io.dotkv.cluster.api.state.RuleChange;
 import io.dotkv.cluster.api.state.StateChange;
 import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.PartitionRule;
+import io.dotkv.kernel.PartitionRules;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
@@ -30,38 +30,52 @@ public record DatabaseAdmin(Cluster cluster) {
      */
     public CompletionStage<Long> setRegion(int database, String region) {
         return cluster.view().thenCompose(view -> {
-Agreement before = ClusterAdmin.agreementOf(view);
-return begin(before, beginning(view, database, region), before.settings().region(database).wanted().equals(region));
-}); }
+            Agreement before = ClusterAdmin.agreementOf(view);
+            return begin(
+                    before,
+                    beginning(view, database, region),
+                    before.settings().region(database).wanted().equals(region));
+        });
+    }
 
-/**
- * Begins to change the rule of a database. The nodes then finish or abort the change by themselves.
- *
- * @return a revision of the settings in which the change has begun, if one was needed
- */
-public CompletionStage<Long> setRule(int database, PartitionRule rule) {
-return cluster.view().thenCompose(view -> {
-Agreement before = ClusterAdmin.agreementOf(view);
-RuleChange.Begin change = new RuleChange.Begin(database, before.layout().rules().of(database), rule);
-boolean isNeedless = change.isNeedless(before.state());
-requireAll(view, isNeedless, Feature.PARTITION_RULES, "rule");
-return begin(before, change, isNeedless);
-}); }
+    /**
+     * Begins to change the rule of a database. The nodes then finish or abort the change by themselves.
+     *
+     * @return a revision of the settings in which the change has begun, if one was needed
+     */
+    public CompletionStage<Long> setRule(int database, PartitionRule rule) {
+        return cluster.view().thenCompose(view -> {
+            Agreement before = ClusterAdmin.agreementOf(view);
+            RuleChange.Begin change =
+                    new RuleChange.Begin(database, before.layout().rules().of(database), rule);
+            boolean isNeedless = change.isNeedless(before.state());
+            requireAll(view, isNeedless, Feature.PARTITION_RULES, "rule");
+            return begin(before, change, isNeedless);
+        });
+    }
 
-private CompletionStage<Long> begin(Agreement before, StateChange change, boolean isNeedless) {
-// The view can lag behind the decision.
-long least = before.state().settings().revision() + (isNeedless ? 0 : 1);
-return cluster.agreeOn(before.clusterId(), change).thenCompose(_ -> cluster.view())
-.thenApply(after -> Math.max(least, ClusterAdmin.agreementOf(after).state().settings().revision()));
-}
+    private CompletionStage<Long> begin(Agreement before, StateChange change, boolean isNeedless) {
+        // The view can lag behind the decision.
+        long least = before.state().settings().revision() + (isNeedless ? 0 : 1);
+        return cluster.agreeOn(before.clusterId(), change)
+                .thenCompose(_ -> cluster.view())
+                .thenApply(after -> Math.max(
+                        least,
+                        ClusterAdmin.agreementOf(after).state().settings().revision()));
+    }
 
-/** With regions, fails unless all databases are partitioned by key, as the tools of 1.2.0 assume. */
-public CompletionStage<Void> requireByKey() {
-return cluster.view().thenAccept(view -> {
-ClusterState state = ClusterAdmin.agreementOf(view).state();
-if (state.regions().isOn() && !state.layout().rules().equals(PartitionRules.BY_KEY)) {
-throw ClusterAdmin.refused(StateChange.Refusal.UNFIT, "not all databases are partitioned by key, so an older client would not find the lost writes. " + "Use the command line of the nodes' release, or set knows_rules");
-} }); }
+    /** With regions, fails unless all databases are partitioned by key, as the tools of 1.2.0 assume. */
+    public CompletionStage<Void> requireByKey() {
+        return cluster.view().thenAccept(view -> {
+            ClusterState state = ClusterAdmin.agreementOf(view).state();
+            if (state.regions().isOn() && !state.layout().rules().equals(PartitionRules.BY_KEY)) {
+                throw ClusterAdmin.refused(
+                        StateChange.Refusal.UNFIT,
+                        "not all databases are partitioned by key, so an older client would not find the lost writes. "
+                                + "Use the command line of the nodes' release, or set knows_rules");
+            }
+        });
+    }
 
     /** A handover that a member cannot join would only close the database until its abort. */
     static DatabaseChange beginning(ClusterView view, int database, String region) {
@@ -69,10 +83,11 @@ throw ClusterAdmin.refused(StateChange.Refusal.UNFIT, "not all databases are par
         DatabaseRegion present = agreement.settings().region(database);
         DatabaseChange change = new DatabaseChange.Begin(database, present.region(), region);
         requireAll(view, present.wanted().equals(region), Feature.DATABASE_REGIONS, "region");
-return change; }
+        return change;
+    }
 
-private static void requireAll(ClusterView view, boolean isNeedless, Feature feature, String setting) {
-List<NodeId> down = ClusterAdmin.agreementOf(view).state().members().stream()
+    private static void requireAll(ClusterView view, boolean isNeedless, Feature feature, String setting) {
+        List<NodeId> down = ClusterAdmin.agreementOf(view).state().members().stream()
                 .map(RegisteredMember::node)
                 .filter(node -> view.member(node).filter(Member::isLive).isEmpty())
                 .toList();
@@ -84,6 +99,7 @@ List<NodeId> down = ClusterAdmin.agreementOf(view).state().members().stream()
         } else if (!feature.isIn(view.format(Feature.UNKNOWN_FORMAT))) {
             throw ClusterAdmin.refused(
                     StateChange.Refusal.UNFIT,
-                    "some nodes run an older release, in which a database has no " + setting + ". Finish the upgrade"); }
+                    "some nodes run an older release, in which a database has no " + setting + ". Finish the upgrade");
+        }
     }
 }

@@ -1,14 +1,13 @@
 package io.dotkv.cluster.grpc;
-import io.dotkv.kernel.PartitionRule;
-import io.dotkv.cluster.admin.GiveUpPlan;
-import java.util.concurrent.CompletionStage;
 
 import io.dotkv.cluster.admin.ClusterAdmin;
 import io.dotkv.cluster.admin.DatabaseAdmin;
+import io.dotkv.cluster.admin.GiveUpPlan;
 import io.dotkv.cluster.api.Cluster;
 import io.dotkv.cluster.api.ClusterPeer;
 import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.kernel.NodeIdentity;
+import io.dotkv.kernel.PartitionRule;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.proto.cluster.v1.AddressMismatch;
 import io.dotkv.proto.cluster.v1.AskAcceptorRequest;
@@ -67,6 +66,7 @@ import io.dotkv.wire.identity.Mismatches.Mismatch;
 import io.grpc.Channel;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -191,7 +191,12 @@ public final class ClusterGrpcService extends ClusterServiceImplBase {
     @Override
     public void giveUpRegion(GiveUpRegionRequest request, StreamObserver<GiveUpRegionResponse> out) {
         Supplier<CompletionStage<GiveUpPlan>> giveUp = () -> admin.giveUp(request.getRegion(), request.getConfirm());
-calls.unary(out, () -> request.getKnowsRules() ? giveUp.get() : new DatabaseAdmin(cluster).requireByKey().thenCompose(_ -> giveUp.get()), RegionCodec::encode);
+        calls.unary(
+                out,
+                () -> request.getKnowsRules()
+                        ? giveUp.get()
+                        : new DatabaseAdmin(cluster).requireByKey().thenCompose(_ -> giveUp.get()),
+                RegionCodec::encode);
     }
 
     @Override
@@ -209,9 +214,13 @@ calls.unary(out, () -> request.getKnowsRules() ? giveUp.get() : new DatabaseAdmi
                 out,
                 () -> {
                     if (!request.hasDatabase() || request.hasRegion() == request.hasPartitionBy()) {
-throw new IllegalArgumentException("set database, and either region or partition_by; an empty region means none"); }
-DatabaseAdmin databases = new DatabaseAdmin(cluster);
-return request.hasRegion() ? databases.setRegion(request.getDatabase(), request.getRegion()) : databases.setRule(request.getDatabase(), PartitionRule.named(request.getPartitionBy()));
+                        throw new IllegalArgumentException(
+                                "set database, and either region or partition_by; an empty region means none");
+                    }
+                    DatabaseAdmin databases = new DatabaseAdmin(cluster);
+                    return request.hasRegion()
+                            ? databases.setRegion(request.getDatabase(), request.getRegion())
+                            : databases.setRule(request.getDatabase(), PartitionRule.named(request.getPartitionBy()));
                 },
                 revision -> UpdateDatabaseResponse.newBuilder()
                         .setRevision(revision)

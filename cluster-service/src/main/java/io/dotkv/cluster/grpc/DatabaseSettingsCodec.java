@@ -1,17 +1,17 @@
 package io.dotkv.cluster.grpc;
-import io.dotkv.kernel.PartitionRule;
-import io.dotkv.kernel.rules.RuleState;
-import io.dotkv.cluster.api.state.RuleChange;
-import io.dotkv.proto.cluster.v1.ProposeRequest;
-import io.dotkv.proto.cluster.v1.ProposeRequest.ChangeRule;
 
 import io.dotkv.cluster.api.state.ClusterState;
 import io.dotkv.cluster.api.state.DatabaseChange;
 import io.dotkv.cluster.api.state.DatabaseRegion;
 import io.dotkv.cluster.api.state.KeyspaceSettings;
+import io.dotkv.cluster.api.state.RuleChange;
 import io.dotkv.kernel.DatabaseKeys;
+import io.dotkv.kernel.PartitionRule;
+import io.dotkv.kernel.rules.RuleState;
 import io.dotkv.proto.cluster.v1.Database;
 import io.dotkv.proto.cluster.v1.GetDatabasesResponse;
+import io.dotkv.proto.cluster.v1.ProposeRequest;
+import io.dotkv.proto.cluster.v1.ProposeRequest.ChangeRule;
 import io.dotkv.proto.cluster.v1.ProposeRequest.HandOverDatabase;
 
 /** The settings of databases and their changes, between messages and the core. */
@@ -22,12 +22,18 @@ final class DatabaseSettingsCodec {
     static GetDatabasesResponse encode(ClusterState state) {
         KeyspaceSettings settings = state.settings().value();
         RuleState rules = state.layout().ruleState();
-RuleState.Pending change = rules.change();
-GetDatabasesResponse.Builder response =
-                GetDatabasesResponse.newBuilder().setRevision(state.settings().revision()).setObjection(rules.objection());
+        RuleState.Pending change = rules.change();
+        GetDatabasesResponse.Builder response = GetDatabasesResponse.newBuilder()
+                .setRevision(state.settings().revision())
+                .setObjection(rules.objection());
         for (int number = 0; number < DatabaseKeys.COUNT; number++) {
             Database.Builder database = response.addDatabasesBuilder()
-                    .setNumber(number).setPartitionBy(rules.current().of(number).toString()).setNextPartitionBy(change != null && change.database() == number ? change.target().toString() : "")
+                    .setNumber(number)
+                    .setPartitionBy(rules.current().of(number).toString())
+                    .setNextPartitionBy(
+                            change != null && change.database() == number
+                                    ? change.target().toString()
+                                    : "")
                     .setStrict(number == settings.strictDatabase())
                     .setRegion(settings.region(number).region())
                     .setMaxBytes(settings.cache(number).maxBytes())
@@ -62,24 +68,32 @@ GetDatabasesResponse.Builder response =
         };
     }
 
-static ChangeRule.Builder encode(RuleChange change) {
-ChangeRule.Builder message = ChangeRule.newBuilder();
-return switch (change) {
-case RuleChange.Begin begin -> message.setDatabase(begin.database()).setBefore(begin.before().toString()).setTarget(begin.target().toString());
-case RuleChange.Close close -> message.setId(close.id()).setClose(ProposeRequest.Nothing.getDefaultInstance());
-case RuleChange.Finish finish -> message.setId(finish.id()).setSurveyed(finish.surveyed());
-case RuleChange.Abort abort -> message.setId(abort.id()).setObjection(abort.why());
-};
-}
+    static ChangeRule.Builder encode(RuleChange change) {
+        ChangeRule.Builder message = ChangeRule.newBuilder();
+        return switch (change) {
+            case RuleChange.Begin begin ->
+                message.setDatabase(begin.database())
+                        .setBefore(begin.before().toString())
+                        .setTarget(begin.target().toString());
+            case RuleChange.Close close ->
+                message.setId(close.id()).setClose(ProposeRequest.Nothing.getDefaultInstance());
+            case RuleChange.Finish finish -> message.setId(finish.id()).setSurveyed(finish.surveyed());
+            case RuleChange.Abort abort -> message.setId(abort.id()).setObjection(abort.why());
+        };
+    }
 
-/** @throws IllegalArgumentException if the message is no such change */
-static RuleChange decode(ChangeRule message) {
-return switch (message.getStepCase()) {
-case TARGET -> new RuleChange.Begin(message.getDatabase(), PartitionRule.named(message.getBefore()), PartitionRule.named(message.getTarget()));
-case CLOSE -> new RuleChange.Close(message.getId());
-case SURVEYED -> new RuleChange.Finish(message.getId(), message.getSurveyed());
-case OBJECTION -> new RuleChange.Abort(message.getId(), WireText.reason(message.getObjection()));
-case STEP_NOT_SET -> throw new IllegalArgumentException("the step of the change is missing");
-};
-}
+    /** @throws IllegalArgumentException if the message is no such change */
+    static RuleChange decode(ChangeRule message) {
+        return switch (message.getStepCase()) {
+            case TARGET ->
+                new RuleChange.Begin(
+                        message.getDatabase(),
+                        PartitionRule.named(message.getBefore()),
+                        PartitionRule.named(message.getTarget()));
+            case CLOSE -> new RuleChange.Close(message.getId());
+            case SURVEYED -> new RuleChange.Finish(message.getId(), message.getSurveyed());
+            case OBJECTION -> new RuleChange.Abort(message.getId(), WireText.reason(message.getObjection()));
+            case STEP_NOT_SET -> throw new IllegalArgumentException("the step of the change is missing");
+        };
+    }
 }

@@ -1,5 +1,4 @@
 package io.dotkv.cluster.grpc;
-import io.dotkv.cluster.api.state.RuleChange;
 
 import com.google.protobuf.ByteString;
 import io.dotkv.cluster.api.ClusterPeer.Proposal;
@@ -14,6 +13,7 @@ import io.dotkv.cluster.api.state.MemberChange;
 import io.dotkv.cluster.api.state.MemberRole;
 import io.dotkv.cluster.api.state.RegionChange;
 import io.dotkv.cluster.api.state.RetirementChange;
+import io.dotkv.cluster.api.state.RuleChange;
 import io.dotkv.cluster.api.state.SettingsChange;
 import io.dotkv.cluster.api.state.SettingsRecord;
 import io.dotkv.cluster.api.state.StateChange;
@@ -58,7 +58,7 @@ final class StateChangeCodec {
             case AcceptorChange change -> encode(change, request);
             case RetirementChange change -> encode(change, request);
             case RuleChange change -> request.setChangeRule(DatabaseSettingsCodec.encode(change));
-case DatabaseChange change -> request.setHandOverDatabase(DatabaseSettingsCodec.encode(change));
+            case DatabaseChange change -> request.setHandOverDatabase(DatabaseSettingsCodec.encode(change));
             case RegionChange change -> RegionCodec.encode(change, request);
             case LayoutChange change -> LayoutChangeCodec.encode(change, request);
             case AccessChange(AccessRecord wanted) ->
@@ -197,7 +197,7 @@ case DatabaseChange change -> request.setHandOverDatabase(DatabaseSettingsCodec.
                         SettingsFormat.decode(Bytes.wrap(
                                 request.getSetSettings().getSettings().toByteArray()))));
             case CHANGE_RULE -> DatabaseSettingsCodec.decode(request.getChangeRule());
-case HAND_OVER_DATABASE -> DatabaseSettingsCodec.decode(request.getHandOverDatabase());
+            case HAND_OVER_DATABASE -> DatabaseSettingsCodec.decode(request.getHandOverDatabase());
             case GIVE_UP_REGION -> new RegionChange.GiveUp(request.getGiveUpRegion());
             case SET_REGION -> RegionCodec.decode(request.getSetRegion());
             case SET_REGION_COUNTS -> RegionCodec.decode(request.getSetRegionCounts());

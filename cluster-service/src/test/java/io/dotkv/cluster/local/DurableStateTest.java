@@ -9,11 +9,14 @@ import io.dotkv.cluster.api.ClusterStore.Document;
 import io.dotkv.cluster.api.ClusterStore.Saved;
 import io.dotkv.cluster.api.Health;
 import io.dotkv.cluster.api.layout.Formation;
+import io.dotkv.cluster.api.layout.RegionReplicas;
 import io.dotkv.cluster.bootstrap.Promise;
 import io.dotkv.cluster.bootstrap.Promises;
 import io.dotkv.cluster.system.FileClusterStore;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.PartitionRule;
+import io.dotkv.kernel.PartitionRules;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.SeededRandom;
@@ -94,5 +97,14 @@ class DurableStateTest {
         assertThatThrownBy(() -> new FileClusterStore(folder, false).load(Document.MEMBERS))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("damaged");
+    }
+
+    @Test
+    void theRulesOfAFormationAreKept() throws MalformedException {
+        Formation plain = STATE.formation().orElseThrow().with(PartitionRules.all(PartitionRule.DATABASE));
+        for (Formation facts : List.of(plain, plain.in(List.of("eu", "us"), RegionReplicas.NONE))) {
+            DurableState state = new DurableState("ff", 1, 0, Optional.of(facts), Promises.NONE, List.of());
+            assertThat(DurableState.decode(state.encode())).isEqualTo(state);
+        }
     }
 }

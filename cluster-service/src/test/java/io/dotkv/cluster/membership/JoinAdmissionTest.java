@@ -9,9 +9,12 @@ import io.dotkv.cluster.api.ClusterPeer.Knowledge;
 import io.dotkv.cluster.api.Health;
 import io.dotkv.cluster.api.Member;
 import io.dotkv.cluster.api.MemberTest;
+import io.dotkv.cluster.api.state.RuleChange;
+import io.dotkv.cluster.api.state.StateChange;
 import io.dotkv.cluster.api.state.States;
 import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.PartitionRule;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -50,5 +53,16 @@ class JoinAdmissionTest {
         table.put(old);
         assertThatCode(() -> admit(old)).doesNotThrowAnyException();
         assertThat(table.tooOld()).containsExactly(old.node());
+    }
+
+    @Test
+    void aClusterWithRulesAdmitsNoReleaseWithout() {
+        var begun = (StateChange.Outcome.Changed)
+                new RuleChange.Begin(2, PartitionRule.KEY, PartitionRule.SLOT).apply(States.formedBy("a"));
+        table.put(member("a", Feature.CURRENT_FORMAT));
+        table.learn(Agreement.of(begun.state()));
+        admit(member("b", Feature.CURRENT_FORMAT));
+        assertThatThrownBy(() -> admit(member("b", Feature.OLDEST_FORMAT)))
+                .hasMessageContaining("rules of partitioning");
     }
 }

@@ -121,8 +121,10 @@ public final class ProgramResend {
 
     private CompletableFuture<Boolean> mayRelease(
             CommittedProgram program, List<ReplicaClient> others, Topology topology) {
-        if (program.isOutdatedBy(topology.layout().ruleState())) { return CompletableFuture.completedFuture(true); }
-PackedWrites writes = program.writes();
+        if (program.isOutdatedBy(topology.layout().ruleState())) {
+            return CompletableFuture.completedFuture(true);
+        }
+        PackedWrites writes = program.writes();
         Requests.ApplyAll call = new Requests.ApplyAll(
                 topology.placement(),
                 writes,

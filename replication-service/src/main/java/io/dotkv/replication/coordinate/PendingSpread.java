@@ -1,9 +1,9 @@
 package io.dotkv.replication.coordinate;
-import io.dotkv.kernel.rules.RuleState;
 
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.rules.RuleState;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.route.ReplicaClient;
@@ -223,8 +223,13 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
         Topology.Fallback fallback = Objects.requireNonNull(targets.fallbacks().get(replica));
         NodeId absent = targets.replicas().get(replica).node();
         int number = targets.topology().agreement().numberOf(absent).orElseThrow();
-        Requests.KeepHint hint =
-                new Requests.KeepHint(fallback.registration(), number, delta, request.requestId(), untilNanos, targets.topology().placement());
+        Requests.KeepHint hint = new Requests.KeepHint(
+                fallback.registration(),
+                number,
+                delta,
+                request.requestId(),
+                untilNanos,
+                targets.topology().placement());
         fallback.keeper().keepHint(hint, outcome -> {
             decide(() -> spread.kept(replica, outcome));
             closed();
@@ -268,9 +273,15 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
 
     private void beginRound(Function<DeltaSpread, List<SpreadEffect>> first) {
         Topology topology = newest();
-if (isOutdatedBy(topology.layout().ruleState())) {
-onEnd.accept(new Result.Unknown<>(new Failure(Failure.Reason.LAYOUT_CHANGED, request.subject().get() + " was made under another rule of partitioning.")), this);
-closed(); return; }
+        if (isOutdatedBy(topology.layout().ruleState())) {
+            onEnd.accept(
+                    new Result.Unknown<>(new Failure(
+                            Failure.Reason.LAYOUT_CHANGED,
+                            request.subject().get() + " was made under another rule of partitioning.")),
+                    this);
+            closed();
+            return;
+        }
         if (request.packed() != null
                 && topology.sharedOrder(request.packed().keys(), request.level())
                         .isEmpty()) {
@@ -290,9 +301,11 @@ closed(); return; }
         closed();
     }
 
-/** Whether a key may be in another partition by now, whose clock must not get the events. */
-private boolean isOutdatedBy(RuleState rules) {
-PackedWrites packed = request.packed();
-List<Key> keys = packed == null ? List.of(request.write().delta().key()) : packed.keys();
-return keys.stream().anyMatch(key -> rules.hasChangedAfter(targets.topology().placement(), key)); }
+    /** Whether a key may be in another partition by now, whose clock must not get the events. */
+    private boolean isOutdatedBy(RuleState rules) {
+        PackedWrites packed = request.packed();
+        List<Key> keys = packed == null ? List.of(request.write().delta().key()) : packed.keys();
+        return keys.stream()
+                .anyMatch(key -> rules.hasChangedAfter(targets.topology().placement(), key));
+    }
 }

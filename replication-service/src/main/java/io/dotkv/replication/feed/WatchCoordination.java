@@ -111,8 +111,14 @@ final class WatchCoordination {
     }
 
     private Optional<WatchEffect> decide(Moment now) {
-if (watch.filter().isExact() && now.topology.layout().ruleState().hasChangedAfter(0) && !partitions.contains(now.topology.partitionOf(new Key(watch.filter().prefix())))) {
-return Optional.of(fail(new Failure(Failure.Reason.LAYOUT_CHANGED, "The key has got another partition. Continue the watch with the last token."))); }
+        if (watch.filter().isExact()
+                && now.topology.layout().ruleState().hasChangedAfter(0)
+                && !partitions.contains(
+                        now.topology.partitionOf(new Key(watch.filter().prefix())))) {
+            return Optional.of(fail(new Failure(
+                    Failure.Reason.LAYOUT_CHANGED,
+                    "The key has got another partition. Continue the watch with the last token.")));
+        }
         if (member != null && member.isDue(now.nanos)) {
             return Optional.of(member.renewal());
         }

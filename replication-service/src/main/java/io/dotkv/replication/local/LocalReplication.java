@@ -1,5 +1,4 @@
 package io.dotkv.replication.local;
-import io.dotkv.replication.rule.RuleChanges;
 
 import io.dotkv.cluster.api.Cluster;
 import io.dotkv.cluster.api.ClusterMessages;
@@ -59,6 +58,7 @@ import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.TokenCodec;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.replication.route.TopologyTracker;
+import io.dotkv.replication.rule.RuleChanges;
 import io.dotkv.replication.strict.GroupSweeper;
 import io.dotkv.replication.strict.StrictKeys;
 import io.dotkv.storage.api.Storage;
@@ -93,7 +93,8 @@ public final class LocalReplication implements Replication, AutoCloseable {
     private final LocalReplicationAdmin admin;
     private final RequestIntake intake;
     private final DatabaseRouter router;
-    private final DatabaseHandovers handovers; private final RuleChanges ruleChanges;
+    private final DatabaseHandovers handovers;
+    private final RuleChanges ruleChanges;
     private final Homes homes;
     private final LocalHome home;
     private final Evictor evictor;
@@ -142,7 +143,8 @@ public final class LocalReplication implements Replication, AutoCloseable {
         CommandRequests commands =
                 new CommandRequests(requests, homes, this.own == null ? (_, _, _, _) -> false : this.own::mayLag);
         this.router = new DatabaseRouter(requests, ports, commands, homes);
-        this.handovers = new DatabaseHandovers(cluster, ports, router, admin); this.ruleChanges = new RuleChanges(cluster, ports, admin);
+        this.handovers = new DatabaseHandovers(cluster, ports, router, admin);
+        this.ruleChanges = new RuleChanges(cluster, ports, admin);
         this.home = new LocalHome(cluster, ports, () -> topology, homes, router);
         this.evictor = new Evictor(cluster, requests, ports, commands, homes);
         this.intake = new RequestIntake();
@@ -168,7 +170,8 @@ public final class LocalReplication implements Replication, AutoCloseable {
         }
         if (newestView != null) {
             home.tick(newestView);
-            handovers.tick(newestView); ruleChanges.tick(newestView, topology);
+            handovers.tick(newestView);
+            ruleChanges.tick(newestView, topology);
         }
         ports.scheduler().scheduleTick(this::look, LOOK_NANOS);
     }

@@ -208,9 +208,13 @@ public final class HintedHandoff {
         }
 
         private void deliver(Hint hint) {
-if (current.layout().ruleState().hasChangedAfter(hint.placement(), hint.delta().key())) {
-// The database has been empty since, and the events belong to the clock of the key's former partition.
-ended(hint, true); return; }
+            if (current.layout()
+                    .ruleState()
+                    .hasChangedAfter(hint.placement(), hint.delta().key())) {
+                // The database has been empty since, and the events belong to the clock of the key's former partition.
+                ended(hint, true);
+                return;
+            }
             PartitionId partition = current.partitionOf(hint.delta().key());
             Optional<ReplicaClient> home = replicaOf(current, node);
             boolean isAtHome = home.isPresent()

@@ -1,19 +1,19 @@
 package io.dotkv.replication.rule;
-import io.dotkv.replication.api.ReplicationAdmin;
-import io.dotkv.cluster.api.ClusterView;
-import io.dotkv.cluster.api.state.RegisteredMember;
-import java.util.concurrent.CompletionStage;
-import io.dotkv.replication.api.ReplicationPorts;
-import java.util.concurrent.TimeUnit;
-import io.dotkv.kernel.rules.RuleState;
-import java.util.List;
-import io.dotkv.cluster.api.state.RuleChange;
-import io.dotkv.kernel.NodeId;
-import io.dotkv.replication.route.GatheredAnswers;
-import io.dotkv.storage.api.HomeCall;
 
 import io.dotkv.cluster.api.Cluster;
+import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.cluster.api.state.RegisteredMember;
+import io.dotkv.cluster.api.state.RuleChange;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.rules.RuleState;
+import io.dotkv.replication.api.ReplicationAdmin;
+import io.dotkv.replication.api.ReplicationPorts;
+import io.dotkv.replication.route.GatheredAnswers;
 import io.dotkv.replication.route.Topology;
+import io.dotkv.storage.api.HomeCall;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,7 +49,11 @@ public final class RuleChanges {
             step(running, view.isFirstAlive(), topology);
         } else if (running != null) {
             int database = running.change().database();
-            LOG.info("Database {} is partitioned by {}{}.", database, rules.current().of(database), rules.objection().isEmpty() ? " now" : " as before, because " + rules.objection());
+            LOG.info(
+                    "Database {} is partitioned by {}{}.",
+                    database,
+                    rules.current().of(database),
+                    rules.objection().isEmpty() ? " now" : " as before, because " + rules.objection());
             running = null;
         }
     }
@@ -58,18 +62,25 @@ public final class RuleChanges {
         switch (progress.next(topology.agreement().state().layout(), leads, nowNanos())) {
             case RuleProgress.Step.Wait _ -> {}
             case RuleProgress.Step.Survey(int database) -> survey(progress, database, topology);
-            case RuleProgress.Step.Converge(var goal) -> await(admin.converge(goal).thenAcceptAsync(result -> progress.converging(result.orElseThrow()), ports.scheduler()::execute));
-            case RuleProgress.Step.Propose(RuleChange change) -> await(cluster.agreeOn(topology.agreement().clusterId(), change));
+            case RuleProgress.Step.Converge(var goal) ->
+                await(admin.converge(goal)
+                        .thenAcceptAsync(
+                                result -> progress.converging(result.orElseThrow()), ports.scheduler()::execute));
+            case RuleProgress.Step.Propose(RuleChange change) ->
+                await(cluster.agreeOn(topology.agreement().clusterId(), change));
         }
     }
 
     private void survey(RuleProgress progress, int database, Topology topology) {
-        List<NodeId> members = topology.agreement().state().members().stream().map(RegisteredMember::node).toList();
+        List<NodeId> members = topology.agreement().state().members().stream()
+                .map(RegisteredMember::node)
+                .toList();
         isBusy = true;
         GatheredAnswers.ask(
                 members.stream().map(topology::replica).toList(),
                 ports.scheduler(),
-                GatheredAnswers.calling(new HomeCall.FindRemains(topology.placement(), database, nowNanos() + SURVEY_NANOS)),
+                GatheredAnswers.calling(
+                        new HomeCall.FindRemains(topology.placement(), database, nowNanos() + SURVEY_NANOS)),
                 answers -> {
                     isBusy = false;
                     progress.surveyed(members, GatheredAnswers.done(answers), nowNanos());

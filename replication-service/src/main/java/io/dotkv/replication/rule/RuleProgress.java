@@ -1,13 +1,13 @@
 package io.dotkv.replication.rule;
-import io.dotkv.kernel.rules.RuleState;
-import java.util.List;
+
+import io.dotkv.cluster.api.layout.NumberedLayout;
 import io.dotkv.cluster.api.state.RuleChange;
 import io.dotkv.kernel.NodeId;
-import io.dotkv.cluster.api.layout.NumberedLayout;
-import io.dotkv.storage.api.Remains;
-
+import io.dotkv.kernel.rules.RuleState;
 import io.dotkv.replication.api.ConvergenceGoal;
 import io.dotkv.replication.api.ConvergenceReport;
+import io.dotkv.storage.api.Remains;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
@@ -40,7 +40,13 @@ final class RuleProgress {
     private Optional<ConvergenceGoal> goal = Optional.empty();
     private String objection = "the nodes have not answered in time";
 
-    private enum Stage { FIRST_SURVEY, CONVERGENCE, LAST_SURVEY, EMPTY, NOT_EMPTY }
+    private enum Stage {
+        FIRST_SURVEY,
+        CONVERGENCE,
+        LAST_SURVEY,
+        EMPTY,
+        NOT_EMPTY
+    }
 
     sealed interface Step {
         record Wait() implements Step {}
@@ -78,9 +84,14 @@ final class RuleProgress {
             return abort("partitions have begun to move");
         }
         return switch (stage) {
-            case FIRST_SURVEY, LAST_SURVEY -> nowNanos - surveyNanos < 0 ? new Step.Wait() : new Step.Survey(change.database());
+            case FIRST_SURVEY, LAST_SURVEY ->
+                nowNanos - surveyNanos < 0 ? new Step.Wait() : new Step.Survey(change.database());
             case CONVERGENCE -> new Step.Converge(goal);
-            case EMPTY -> new Step.Propose(change.isClosed() ? new RuleChange.Finish(change.id(), layoutVersion) : new RuleChange.Close(change.id()));
+            case EMPTY ->
+                new Step.Propose(
+                        change.isClosed()
+                                ? new RuleChange.Finish(change.id(), layoutVersion)
+                                : new RuleChange.Close(change.id()));
             case NOT_EMPTY -> abort(objection);
         };
     }

@@ -64,8 +64,11 @@ public final class SimulateCommand extends ConsoleCommand {
                     "Put the nodes into two or three regions, whose links are also cut and slowed down. Clients mostly use LOCAL_QUORUM.")
     private boolean regions;
 
-@Option(names = "--rules", description = "Partition each database by key, slot or database, and change the rule of one during the faults.")
-private boolean rules;
+    @Option(
+            names = "--rules",
+            description =
+                    "Partition each database by key, slot or database, and change the rule of one during the faults.")
+    private boolean rules;
 
     @Option(
             names = "--workload",
@@ -114,7 +117,7 @@ private boolean rules;
         RunOptions options = RunOptions.defaults().with(workload).with(engine);
         options = nodes == null ? options : options.withNodes(nodes);
         options = rules ? options.withRules() : options;
-options = regions ? options.withRegions() : options;
+        options = regions ? options.withRegions() : options;
         return dataLoss ? options.withDataLoss() : options;
     }
 
@@ -180,7 +183,8 @@ options = regions ? options.withRegions() : options;
         console.out()
                 .println("replay it by: dotkv sim --seed " + result.seed()
                         + (options.nodes().isEmpty() ? "" : " --nodes " + nodes)
-                        + (options.rules() ? " --rules" : "") + (options.regions() ? " --regions" : "") + (options.dataLoss() ? " --data-loss" : "")
+                        + (options.rules() ? " --rules" : "") + (options.regions() ? " --regions" : "")
+                        + (options.dataLoss() ? " --data-loss" : "")
                         + (options.workload() == RunOptions.Workload.BASIC
                                 ? ""
                                 : " --workload " + options.workload().name().toLowerCase(Locale.ROOT))

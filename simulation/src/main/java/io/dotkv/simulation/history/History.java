@@ -1,5 +1,4 @@
 package io.dotkv.simulation.history;
-import io.dotkv.kernel.PartitionRules;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
@@ -7,6 +6,7 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.PartitionRules;
 import io.dotkv.storage.api.Partitioning;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -53,9 +53,11 @@ public final class History {
     }
 
     /** Takes the newest rules. Only a database that commands alone have written may change its rule. */
-public void follow(PartitionRules rules) { partitioning = new Partitioning(partitioning.partitions(), rules); }
+    public void follow(PartitionRules rules) {
+        partitioning = new Partitioning(partitioning.partitions(), rules);
+    }
 
-public PartitionId partitionOf(Key key) {
+    public PartitionId partitionOf(Key key) {
         return partitioning.partitionOf(key);
     }
 

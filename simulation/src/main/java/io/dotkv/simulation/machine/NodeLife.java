@@ -1,11 +1,10 @@
 package io.dotkv.simulation.machine;
-import io.dotkv.cluster.api.layout.RuleChoice;
-import java.util.Collections;
 
 import io.dotkv.cluster.api.Addresses;
 import io.dotkv.cluster.api.Cluster;
 import io.dotkv.cluster.api.ClusterSettings;
 import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.cluster.api.layout.RuleChoice;
 import io.dotkv.cluster.local.LocalCluster;
 import io.dotkv.gossip.local.LocalGossip;
 import io.dotkv.kernel.Actor;
@@ -19,6 +18,7 @@ import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.local.LocalStorage;
 import io.dotkv.storage.simulated.ScheduledWorkers;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -164,7 +164,8 @@ final class NodeLife {
         return defaults.with(defaults.own().with(context.roleOf(node.id())).in(node.region()))
                 .with(defaults.forming()
                         .withLayout(profile.partitions(), profile.replicas())
-                        .with(profile.counts()).with(new RuleChoice(Collections.emptySortedMap(), context.firstRules())));
+                        .with(profile.counts())
+                        .with(new RuleChoice(Collections.emptySortedMap(), context.firstRules())));
     }
 
     private static byte[] bytes(RandomSource random, int count) {

@@ -122,8 +122,8 @@ final class SimulatedStorage implements Storage {
                 send(
                         "keep for node " + it.node() + " " + TraceText.of(it.delta()),
                         it,
-                        there ->
-                                new Requests.KeepHint(it.registration(), it.node(), it.delta(), it.requestId(), there, it.placement()));
+                        there -> new Requests.KeepHint(
+                                it.registration(), it.node(), it.delta(), it.requestId(), there, it.placement()));
             case Requests.Assume _ -> send("assume", call);
             case Requests.DueGroups _ -> send("due groups", call);
             case Requests.Changes _ -> send("changes", call);

@@ -1,5 +1,4 @@
 package io.dotkv.simulation.machine;
-import io.dotkv.kernel.PartitionRules;
 
 import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.cluster.api.layout.RegionReplicas;
@@ -7,6 +6,7 @@ import io.dotkv.cluster.api.state.MemberRole;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.PartitionRules;
 import io.dotkv.kernel.simulated.SimulatedTime;
 import io.dotkv.replication.api.AppliedWrite;
 import io.dotkv.replication.api.Operation;
@@ -50,8 +50,10 @@ public interface SimulationContext {
 
     ClusterProfile profile();
 
-/** How the databases are partitioned when the cluster forms. */
-default PartitionRules firstRules() { return PartitionRules.BY_KEY; }
+    /** How the databases are partitioned when the cluster forms. */
+    default PartitionRules firstRules() {
+        return PartitionRules.BY_KEY;
+    }
 
     /** What a node is to hold of the data. */
     MemberRole roleOf(NodeId node);

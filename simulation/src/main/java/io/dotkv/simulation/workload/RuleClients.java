@@ -1,23 +1,23 @@
 package io.dotkv.simulation.workload;
-import io.dotkv.cluster.admin.DatabaseAdmin;
-import io.dotkv.storage.api.RowPage;
-import java.util.Set;
-import io.dotkv.kernel.PartitionRule;
-import java.util.concurrent.CompletionStage;
-import java.util.List;
-import io.dotkv.kernel.ports.RandomSource;
-import io.dotkv.kernel.PartitionId;
-import java.util.concurrent.CompletableFuture;
-import io.dotkv.simulation.history.FinalState;
-import io.dotkv.kernel.DatabaseKeys;
-import java.util.ArrayList;
 
+import io.dotkv.cluster.admin.DatabaseAdmin;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.PartitionRule;
+import io.dotkv.kernel.ports.RandomSource;
+import io.dotkv.simulation.history.FinalState;
 import io.dotkv.simulation.machine.SimulatedNode;
 import io.dotkv.simulation.redis.Pipeline;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.RowPage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
  * An operator who changes the rule of one database again and again, and a client whose writes race with those changes.
@@ -59,7 +59,11 @@ public final class RuleClients implements CheckedClients {
 
     private void changeRule() {
         PartitionRule rule = anyRule(ports.random());
-        ports.call("partition by " + rule, CALL_NANOS, (node, _) -> new DatabaseAdmin(node.endpoint().services().members()).setRule(DATABASE, rule), _ -> {});
+        ports.call(
+                "partition by " + rule,
+                CALL_NANOS,
+                (node, _) -> new DatabaseAdmin(node.endpoint().services().members()).setRule(DATABASE, rule),
+                _ -> {});
     }
 
     private void write() {
@@ -84,7 +88,11 @@ public final class RuleClients implements CheckedClients {
     public CompletableFuture<?> finish(FinalState rest) {
         return CompletableFuture.allOf(ports.nodes().stream()
                 .filter(node -> node.isUp() && rest.views().containsKey(node.id()))
-                .map(node -> misplacedAt(node).thenAccept(rows -> rows.forEach(row -> ports.violated("RowsStayInTheirPartitions", "Each row is in the partition that the rule of its database names.", node.id() + " has " + row))))
+                .map(node -> misplacedAt(node)
+                        .thenAccept(rows -> rows.forEach(row -> ports.violated(
+                                "RowsStayInTheirPartitions",
+                                "Each row is in the partition that the rule of its database names.",
+                                node.id() + " has " + row))))
                 .toArray(CompletableFuture<?>[]::new));
     }
 
@@ -94,9 +102,10 @@ public final class RuleClients implements CheckedClients {
         CompletableFuture<?> scanned = CompletableFuture.completedFuture(true);
         for (int number = 0; number < ports.world().profile().partitions(); number++) {
             PartitionId partition = new PartitionId(number);
-            scanned = scanned.thenCompose(_ -> keysIn(partition, node)).thenAccept(all -> all.stream()
-                    .filter(key -> !ports.history().partitionOf(key).equals(partition))
-                    .forEach(key -> found.add(DatabaseKeys.nameOf(key) + " in partition " + partition)));
+            scanned = scanned.thenCompose(_ -> keysIn(partition, node))
+                    .thenAccept(all -> all.stream()
+                            .filter(key -> !ports.history().partitionOf(key).equals(partition))
+                            .forEach(key -> found.add(DatabaseKeys.nameOf(key) + " in partition " + partition)));
         }
         return scanned.thenApply(_ -> found);
     }
@@ -104,7 +113,10 @@ public final class RuleClients implements CheckedClients {
     private static CompletionStage<List<Key>> keysIn(PartitionId partition, SimulatedNode node) {
         long deadlineNanos = node.clock().monotonicNanos() + CALL_NANOS;
         return node.storage()
-                .call(new Requests.Scan(0, Bytes.EMPTY, DatabaseKeys.prefix(DATABASE), 1_000, Set.of(partition), deadlineNanos))
-                .thenApply(outcome -> outcome instanceof Outcome.Done<RowPage>(RowPage page) ? page.rows().stream().map(RowPage.KeyedRow::key).toList() : List.of());
+                .call(new Requests.Scan(
+                        0, Bytes.EMPTY, DatabaseKeys.prefix(DATABASE), 1_000, Set.of(partition), deadlineNanos))
+                .thenApply(outcome -> outcome instanceof Outcome.Done<RowPage>(RowPage page)
+                        ? page.rows().stream().map(RowPage.KeyedRow::key).toList()
+                        : List.of());
     }
 }

@@ -1,47 +1,48 @@
 package io.dotkv.simulation.workload;
-import java.util.stream.IntStream;
-import java.util.ArrayList;
-import io.dotkv.kernel.collections.ElementRows;
-import java.util.TreeMap;
-import io.dotkv.simulation.TamperedStorage;
-import java.util.function.Predicate;
-import io.dotkv.storage.api.HomeCall;
-import io.dotkv.kernel.DatabaseKeys;
-import io.dotkv.storage.api.PackedWrites;
-import io.dotkv.simulation.redis.PipelineAnswer;
-import io.dotkv.storage.api.HomeEpoch;
-import io.dotkv.storage.api.CommittedProgram;
-import io.dotkv.cluster.api.state.StateChange;
-import io.dotkv.simulation.machine.FaultHooks;
-import io.dotkv.cluster.admin.DatabaseAdmin;
-import io.dotkv.storage.api.Remains;
-import java.util.function.UnaryOperator;
-import io.dotkv.storage.api.Partitioning;
-import io.dotkv.simulation.TamperedCluster;
-import java.util.concurrent.CompletionStage;
-import io.dotkv.kernel.rules.RuleState;
-import java.util.List;
-import java.util.stream.Collectors;
-import io.dotkv.kernel.PartitionRule;
-import io.dotkv.cluster.api.state.RuleChange;
-import io.dotkv.kernel.NodeId;
-import java.util.concurrent.CompletableFuture;
-import io.dotkv.kernel.encoding.MalformedException;
 
 import static io.dotkv.simulation.SimulatedCluster.SECOND;
 import static io.dotkv.simulation.workload.RuleClients.DATABASE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.cluster.admin.DatabaseAdmin;
 import io.dotkv.cluster.api.Cluster;
-import io.dotkv.kernel.Bytes;
-import io.dotkv.kernel.Delta;
+import io.dotkv.cluster.api.state.RuleChange;
+import io.dotkv.cluster.api.state.StateChange;
+import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.PartitionRule;
+import io.dotkv.kernel.collections.ElementRows;
+import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.kernel.rules.RuleState;
+import io.dotkv.replication.api.Watch;
+import io.dotkv.replication.feed.Feed;
 import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
+import io.dotkv.simulation.TamperedCluster;
+import io.dotkv.simulation.TamperedStorage;
+import io.dotkv.simulation.machine.FaultHooks;
 import io.dotkv.simulation.redis.Pipeline;
+import io.dotkv.simulation.redis.PipelineAnswer;
+import io.dotkv.storage.api.CommittedProgram;
+import io.dotkv.storage.api.HomeCall;
+import io.dotkv.storage.api.HomeEpoch;
 import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.PackedWrites;
+import io.dotkv.storage.api.Partitioning;
+import io.dotkv.storage.api.Remains;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
+import io.dotkv.storage.api.feed.FeedFilter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,9 +55,11 @@ class RuleChangeTest {
     private static final Partitioning BY_KEY = new Partitioning(SimulatedCluster.PARTITIONS);
 
     /** A key whose partition changes. */
-    private static final String NAME = IntStream.range(0, 99).mapToObj(number -> "k" + number)
+    private static final String NAME = IntStream.range(0, 99)
+            .mapToObj(number -> "k" + number)
             .filter(name -> !BY_KEY.partitionOf(stored(name)).equals(BY_KEY.partitionOfDatabase(DATABASE)))
-            .findFirst().orElseThrow();
+            .findFirst()
+            .orElseThrow();
 
     private final List<Requests.Apply> applied = new ArrayList<>();
     private final List<CommittedProgram> recovered = new ArrayList<>();
@@ -79,9 +82,16 @@ class RuleChangeTest {
         @Override
         public Storage storage(NodeId node, Storage real) {
             return new TamperedStorage(real)
-                    .on(Requests.Assume.class, it -> real.call(new Requests.Assume(it.assignment().with(rulesOfStorages.apply(it.assignment().rules())))))
+                    .on(
+                            Requests.Assume.class,
+                            it -> real.call(new Requests.Assume(it.assignment()
+                                    .with(rulesOfStorages.apply(it.assignment().rules())))))
                     .on(HomeCall.FindRemains.class, it -> real.call(it).thenApply(found -> found.map(reports)))
-                    .on(HomeCall.ListUnreplicated.class, it -> recovered.isEmpty() ? real.call(it) : CompletableFuture.completedFuture(Outcome.done(List.of(recovered.removeFirst()))))
+                    .on(
+                            HomeCall.ListUnreplicated.class,
+                            it -> recovered.isEmpty()
+                                    ? real.call(it)
+                                    : CompletableFuture.completedFuture(Outcome.done(List.of(recovered.removeFirst()))))
                     .on(Requests.Apply.class, it -> {
                         applied.add(it);
                         return real.call(it);
@@ -94,14 +104,18 @@ class RuleChangeTest {
                 @Override
                 public CompletionStage<Void> agreeOn(String clusterId, StateChange change) {
                     wasHeld |= isHeld.test(change);
-                    return isHeld.test(change) ? CompletableFuture.failedFuture(new IllegalStateException("held")) : super.agreeOn(clusterId, change);
+                    return isHeld.test(change)
+                            ? CompletableFuture.failedFuture(new IllegalStateException("held"))
+                            : super.agreeOn(clusterId, change);
                 }
             };
         }
     }
 
     private void start(String nodes, boolean isPlanted) {
-        SimulatedCluster.Setup setup = nodes.contains("=") ? SimulatedCluster.Setup.ofRegions(nodes) : SimulatedCluster.Setup.of(Integer.parseInt(nodes));
+        SimulatedCluster.Setup setup = nodes.contains("=")
+                ? SimulatedCluster.Setup.ofRegions(nodes)
+                : SimulatedCluster.Setup.of(Integer.parseInt(nodes));
         hasPlantedFault = isPlanted;
         c = SimulatedCluster.of(setup.with(new Hooks()));
         sessions = new RedisSessions(ports());
@@ -123,7 +137,9 @@ class RuleChangeTest {
         String members = IntStream.range(0, 300).mapToObj(Integer::toString).collect(Collectors.joining(" "));
         run("SELECT 8;SADD set " + members + ";SELECT 10;SADD set " + members);
         for (PartitionRule rule : List.of(PartitionRule.DATABASE, PartitionRule.SLOT, PartitionRule.KEY)) {
-            assertThat(run("INCR n;SET s v EX 999;SADD set " + members + ";DBSIZE;FLUSHDB").words()).containsExactly("1", "300", "3");
+            assertThat(run("INCR n;SET s v EX 999;SADD set " + members + ";DBSIZE;FLUSHDB")
+                            .words())
+                    .containsExactly("1", "300", "3");
             begin(rule);
             assertThat(objection()).isEmpty();
             assertThat(c.layout().rules().of(DATABASE)).isEqualTo(rule);
@@ -143,7 +159,10 @@ class RuleChangeTest {
             assertThat(objection()).isEmpty();
         }
         assertThat(errors).isEmpty();
-        assertThat(drawn).filteredOn(word -> !word.equals(PipelineAnswer.NIL)).isNotEmpty().doesNotHaveDuplicates();
+        assertThat(drawn)
+                .filteredOn(word -> !word.equals(PipelineAnswer.NIL))
+                .isNotEmpty()
+                .doesNotHaveDuplicates();
     }
 
     @Test
@@ -195,10 +214,13 @@ class RuleChangeTest {
     @ValueSource(booleans = {false, true})
     void aLateDeltaIsRefused(boolean isPlanted) {
         start("3", isPlanted);
-        rulesOfStorages = rules -> isPlanted ? new RuleState(rules.current(), new TreeMap<>(), rules.change(), "") : rules;
+        rulesOfStorages =
+                rules -> isPlanted ? new RuleState(rules.current(), new TreeMap<>(), rules.change(), "") : rules;
         Requests.Apply late = writeBeforeAChange();
         // Its coordinator has sent it again under the layout that closed the database.
-        c.await(last().machine().storage().call(new Requests.Apply(late.placement() + 1, late.delta(), "", last().deadlineNanos())));
+        c.await(last().machine()
+                .storage()
+                .call(new Requests.Apply(late.placement() + 1, late.delta(), "", last().deadlineNanos())));
         assertBackOnlyIfPlanted();
     }
 
@@ -209,7 +231,11 @@ class RuleChangeTest {
         Requests.Apply late = writeBeforeAChange();
         long placement = isPlanted ? c.layout().version() : late.placement();
         for (int node = 1; node <= 4; node++) {
-            assertThat(c.await(last().machine().storage().call(new Requests.KeepHint(Long.MAX_VALUE, node, late.delta(), "", last().deadlineNanos(), placement)))).isInstanceOf(Outcome.Done.class);
+            assertThat(c.await(last().machine()
+                            .storage()
+                            .call(new Requests.KeepHint(
+                                    Long.MAX_VALUE, node, late.delta(), "", last().deadlineNanos(), placement))))
+                    .isInstanceOf(Outcome.Done.class);
         }
         assertBackOnlyIfPlanted();
     }
@@ -221,7 +247,8 @@ class RuleChangeTest {
         Requests.Apply late = writeBeforeAChange();
         PackedWrites writes = new PackedWrites(List.of(new PackedWrites.Write(late.delta(), "")));
         long placement = isPlanted ? c.layout().version() : late.placement();
-        recovered.add(CommittedProgram.decode(new CommittedProgram(writes, HomeEpoch.NONE, placement, new TreeMap<>()).encode()));
+        recovered.add(CommittedProgram.decode(
+                new CommittedProgram(writes, HomeEpoch.NONE, placement, new TreeMap<>()).encode()));
         assertBackOnlyIfPlanted();
     }
 
@@ -230,6 +257,21 @@ class RuleChangeTest {
         start("3", false);
         Requests.Read read = new Requests.Read(RuleState.nextGeneration(1), stored(NAME), last().deadlineNanos());
         assertThat(c.await(last().machine().storage().call(read))).isInstanceOf(Outcome.Refused.class);
+    }
+
+    @Test
+    void aWatchOfAKeyEndsWhenItGetsAnotherPartition() {
+        start("1", false);
+        Feed feed = last().replication()
+                .feeds()
+                .open(new Watch(
+                        new FeedFilter(FeedFilter.Mode.STATES, stored(NAME).bytes(), true), new Watch.FromNow()))
+                .orElseThrow();
+        c.done(feed.next());
+        begin(PartitionRule.DATABASE);
+        assertThat(objection()).isEmpty();
+        assertThat(c.await(feed.next()).toString()).contains("another partition");
+        feed.close();
     }
 
     private Requests.Apply writeBeforeAChange() {
@@ -243,7 +285,11 @@ class RuleChangeTest {
 
     private void assertBackOnlyIfPlanted() {
         c.pass(10 * SECOND);
-        assertThat(c.nodes().stream().anyMatch(node -> !node.rows(DatabaseKeys.prefix(DATABASE)).isEmpty())).as("the deleted key is back").isEqualTo(hasPlantedFault);
+        assertThat(c.nodes().stream()
+                        .anyMatch(node ->
+                                !node.rows(DatabaseKeys.prefix(DATABASE)).isEmpty()))
+                .as("the deleted key is back")
+                .isEqualTo(hasPlantedFault);
     }
 
     private void assertHarmOnlyIfPlanted() {
@@ -252,11 +298,16 @@ class RuleChangeTest {
 
     private List<String> misplaced() {
         RuleClients check = new RuleClients(ports());
-        return c.nodes().stream().map(ScriptedNode::machine).filter(node -> node.isUp()).flatMap(node -> c.await(check.misplacedAt(node)).stream()).toList();
+        return c.nodes().stream()
+                .map(ScriptedNode::machine)
+                .filter(node -> node.isUp())
+                .flatMap(node -> c.await(check.misplacedAt(node)).stream())
+                .toList();
     }
 
     private void begin(PartitionRule rule) {
-        long revision = c.await(new DatabaseAdmin(last().machine().endpoint().services().members()).setRule(DATABASE, rule));
+        long revision =
+                c.await(new DatabaseAdmin(last().machine().endpoint().services().members()).setRule(DATABASE, rule));
         c.passUntil(() -> last().agreed().settings().revision() >= revision);
     }
 

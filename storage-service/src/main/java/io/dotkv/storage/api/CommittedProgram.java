@@ -1,5 +1,4 @@
 package io.dotkv.storage.api;
-import io.dotkv.kernel.rules.RuleState;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
@@ -8,6 +7,7 @@ import io.dotkv.kernel.encoding.ByteReader;
 import io.dotkv.kernel.encoding.ByteWriter;
 import io.dotkv.kernel.encoding.Encoding;
 import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.kernel.rules.RuleState;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
@@ -34,12 +34,16 @@ public record CommittedProgram(PackedWrites writes, HomeEpoch epoch, long placem
         return new CommittedProgram(writes, HomeEpoch.NONE, 0, Collections.emptySortedMap());
     }
 
-    public CommittedProgram asFinal() { return new CommittedProgram(writes, HomeEpoch.NONE, placement, Collections.emptySortedMap()); }
+    public CommittedProgram asFinal() {
+        return new CommittedProgram(writes, HomeEpoch.NONE, placement, Collections.emptySortedMap());
+    }
 
-/** Whether a key may be in another partition by now, whose clock must not get the events. */
-public boolean isOutdatedBy(RuleState rules) { return writes.keys().stream().anyMatch(key -> rules.hasChangedAfter(placement, key)); }
+    /** Whether a key may be in another partition by now, whose clock must not get the events. */
+    public boolean isOutdatedBy(RuleState rules) {
+        return writes.keys().stream().anyMatch(key -> rules.hasChangedAfter(placement, key));
+    }
 
-public ProgramId id() {
+    public ProgramId id() {
         return ProgramId.of(writes.first().delta());
     }
 

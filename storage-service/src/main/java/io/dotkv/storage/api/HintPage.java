@@ -26,5 +26,5 @@ public record HintPage(List<Hint> hints, SortedMap<Integer, Long> kept) {
      * @param requestId the id of the mutation that made the delta
      * @param placement as in {@link Requests.KeepHint}; 0 for the first rules of the cluster
      */
-public record Hint(long id, int node, Delta delta, String requestId, long placement) {}
+    public record Hint(long id, int node, Delta delta, String requestId, long placement) {}
 }

@@ -133,6 +133,6 @@ public sealed interface HomeCall<R> extends StorageCall.Timed<R> {
     /** Tells a storage that its process is about to stop. The answer is the partitions whose home it still is. */
     record PrepareStop(long placement, long deadlineNanos) implements HomeCall<List<PartitionId>> {}
 
-/** Asks what a storage has of a database, once all its replicas have stored the placements of this layout. */
-record FindRemains(long placement, int database, long deadlineNanos) implements HomeCall<Remains> {}
+    /** Asks what a storage has of a database, once all its replicas have stored the placements of this layout. */
+    record FindRemains(long placement, int database, long deadlineNanos) implements HomeCall<Remains> {}
 }

@@ -1,4 +1,5 @@
 package io.dotkv.storage.api;
+
 import io.dotkv.kernel.NodeId;
 
 /** What keeps a storage from giving a database another rule of partitioning. */

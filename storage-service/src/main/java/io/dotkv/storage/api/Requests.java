@@ -277,9 +277,14 @@ public final class Requests {
      * @param requestId the id of the mutation that made the delta
      * @param placement the version of a layout whose rules give the partition of the delta
      */
-public record KeepHint(long registration, int node, Delta delta, String requestId, long deadlineNanos, long placement) implements StorageCall.Timed<Long> {
-/** Under the first rules of the cluster. */
-public KeepHint(long registration, int node, Delta delta, String requestId, long deadlineNanos) { this(registration, node, delta, requestId, deadlineNanos, 0); } }
+    public record KeepHint(
+            long registration, int node, Delta delta, String requestId, long deadlineNanos, long placement)
+            implements StorageCall.Timed<Long> {
+        /** Under the first rules of the cluster. */
+        public KeepHint(long registration, int node, Delta delta, String requestId, long deadlineNanos) {
+            this(registration, node, delta, requestId, deadlineNanos, 0);
+        }
+    }
 
     /**
      * Asks for the next hints that the storage keeps for a node.

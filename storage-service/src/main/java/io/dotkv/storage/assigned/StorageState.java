@@ -1,5 +1,4 @@
 package io.dotkv.storage.assigned;
-import io.dotkv.kernel.rules.RuleState;
 
 import com.google.common.util.concurrent.AtomicLongMap;
 import io.dotkv.kernel.Actor;
@@ -7,6 +6,7 @@ import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.rules.RuleState;
 import io.dotkv.storage.api.Assignment;
 import io.dotkv.storage.api.HomeEpoch;
 import io.dotkv.storage.api.Isolation;
@@ -107,8 +107,10 @@ public final class StorageState {
      */
     public Lookup find(Key key, long placement, Vote needed) {
         Refusal byRules = refusalByRules(key, placement);
-if (byRules != null) { return new NotTaken(byRules); }
-PartitionId partition = partitioning.partitionOf(key);
+        if (byRules != null) {
+            return new NotTaken(byRules);
+        }
+        PartitionId partition = partitioning.partitionOf(key);
         if (!(find(partition) instanceof Found found)) {
             return new NotTaken(notHeld(partition));
         }
@@ -119,15 +121,19 @@ PartitionId partition = partitioning.partitionOf(key);
     }
 
     /** Null unless the database of a key is closed, or the sender of a request may mean another partition. */
-private @Nullable Refusal refusalByRules(Key key, long placement) {
-RuleState rules = assignment.rules();
-if (rules.isClosed(key)) {
-return refuse(Refusal.Reason.STALE_PLACEMENT, "database " + RuleState.databaseOf(key) + " is closed while its rule of partitioning changes");
-}
-return rules.hasChangedAfter(placement, key) || rules.isBehind(placement(), placement) ? stale(placement) : null;
-}
+    private @Nullable Refusal refusalByRules(Key key, long placement) {
+        RuleState rules = assignment.rules();
+        if (rules.isClosed(key)) {
+            return refuse(
+                    Refusal.Reason.STALE_PLACEMENT,
+                    "database " + RuleState.databaseOf(key) + " is closed while its rule of partitioning changes");
+        }
+        return rules.hasChangedAfter(placement, key) || rules.isBehind(placement(), placement)
+                ? stale(placement)
+                : null;
+    }
 
-public PartitionId partitionOf(Key key) {
+    public PartitionId partitionOf(Key key) {
         return partitioning.partitionOf(key);
     }
 

@@ -94,7 +94,8 @@ final class CacheShare {
         return new CacheSize(limit, 0, pinnedBytes, evictableBytes);
     }
 
-    boolean isFor(CacheRule wanted, SortedSet<PartitionId> served, Partitioning present) { return partitioning.equals(present) && limit.equals(wanted) && partitions.equals(served);
+    boolean isFor(CacheRule wanted, SortedSet<PartitionId> served, Partitioning present) {
+        return partitioning.equals(present) && limit.equals(wanted) && partitions.equals(served);
     }
 
     CacheRule.Ranking ranking() {

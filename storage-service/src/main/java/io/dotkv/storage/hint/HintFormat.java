@@ -1,5 +1,4 @@
 package io.dotkv.storage.hint;
-import io.dotkv.kernel.rules.RuleState;
 
 import io.dotkv.kernel.AttemptFacts;
 import io.dotkv.kernel.Bytes;
@@ -12,6 +11,7 @@ import io.dotkv.kernel.encoding.ByteReader;
 import io.dotkv.kernel.encoding.ByteWriter;
 import io.dotkv.kernel.encoding.Encoding;
 import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.kernel.rules.RuleState;
 import io.dotkv.storage.api.HintPage.Hint;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -33,7 +33,8 @@ import java.util.List;
  */
 final class HintFormat {
     private static final int VERSION = 1;
-    private static final int RANKED_VERSION = 2; private static final int PLACED = 3;
+    private static final int RANKED_VERSION = 2;
+    private static final int PLACED = 3;
     private static final byte[] PLACE = {(byte) 0xff, (byte) 0xff, (byte) 0xfe};
     private static final int NODE_AT = PLACE.length;
     private static final int ID_AT = NODE_AT + Integer.BYTES;
@@ -68,8 +69,11 @@ final class HintFormat {
 
     static byte[] encode(Delta delta, String requestId, long placement) {
         ByteWriter writer = new ByteWriter((int) Math.min(1 << 20, delta.weightBytes() + 64));
-        if (RuleState.generationOf(placement) > 0) { writer.writeByte(PLACED); writer.writeVarint(placement); }
-writer.writeByte(delta.attempt() == null ? VERSION : RANKED_VERSION);
+        if (RuleState.generationOf(placement) > 0) {
+            writer.writeByte(PLACED);
+            writer.writeVarint(placement);
+        }
+        writer.writeByte(delta.attempt() == null ? VERSION : RANKED_VERSION);
         if (delta.attempt() != null) {
             AttemptEncoding.write(writer, delta.attempt());
         }
@@ -88,7 +92,12 @@ writer.writeByte(delta.attempt() == null ? VERSION : RANKED_VERSION);
 
     static Hint decode(byte[] key, byte[] value) throws MalformedException {
         ByteReader reader = ByteReader.checked(value);
-        int version = reader.readByte(); long placement = 0; if (version == PLACED) { placement = reader.readVarint(); version = reader.readByte(); }
+        int version = reader.readByte();
+        long placement = 0;
+        if (version == PLACED) {
+            placement = reader.readVarint();
+            version = reader.readByte();
+        }
         if (version != VERSION && version != RANKED_VERSION) {
             throw new MalformedException("a hint of unknown version " + version);
         }

@@ -118,9 +118,12 @@ public final class HintStore {
         return kept.values().stream().mapToLong(Long::longValue).sum();
     }
 
-    public synchronized boolean isEmpty() { count(); return kept.isEmpty(); }
+    public synchronized boolean isEmpty() {
+        count();
+        return kept.isEmpty();
+    }
 
-/** The size of all hints. */
+    /** The size of all hints. */
     public synchronized long bytes() {
         return bytes;
     }

@@ -26,8 +26,10 @@ record HintCalls(HintStore hints, EngineHealth engineHealth, Clock clock) {
         if (engineHealth.shedsWrites() || engineHealth.failure() != null) {
             return Outcome.refused(state.refuse(Refusal.Reason.OVERLOADED, "the engine takes no writes at present"));
         }
-        if (state.assignment().rules().isClosed(request.delta().key())) { return Outcome.refused(state.stale(request.placement())); }
-try {
+        if (state.assignment().rules().isClosed(request.delta().key())) {
+            return Outcome.refused(state.stale(request.placement()));
+        }
+        try {
             return hints.keep(request);
         } catch (DamagedDataException e) {
             return Outcome.refused(state.damaged(e));

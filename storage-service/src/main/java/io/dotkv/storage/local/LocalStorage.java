@@ -184,8 +184,10 @@ public final class LocalStorage implements Storage {
                 copies.request();
                 yield it.answeredBy(unlessClosed(state -> commands.call(state, it)));
             }
-            case HomeCall.FindRemains it -> it.answeredBy(byReader(state -> new RemainsSearch(engine, programs, hints, assigned, environment.clock()).find(state, it)));
-case HomeCall<R> it -> {
+            case HomeCall.FindRemains it ->
+                it.answeredBy(byReader(state ->
+                        new RemainsSearch(engine, programs, hints, assigned, environment.clock()).find(state, it)));
+            case HomeCall<R> it -> {
                 copies.request();
                 yield unlessClosed(state -> commands.call(state, it));
             }

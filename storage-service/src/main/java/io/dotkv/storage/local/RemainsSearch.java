@@ -1,24 +1,26 @@
 package io.dotkv.storage.local;
-import io.dotkv.storage.api.Remains;
-import io.dotkv.kernel.encoding.MalformedException;
-import io.dotkv.storage.assigned.StorageState;
-import io.dotkv.storage.api.Outcome;
-import io.dotkv.storage.program.StagedPrograms;
-import io.dotkv.storage.api.HomeCall;
-import io.dotkv.storage.api.engine.DamagedDataException;
-import io.dotkv.storage.replica.store.DatabaseRows;
-import io.dotkv.storage.hint.HintStore;
 
+import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.ports.Clock;
+import io.dotkv.storage.api.HomeCall;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Remains;
+import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.assigned.StorageState;
+import io.dotkv.storage.hint.HintStore;
+import io.dotkv.storage.program.StagedPrograms;
 import io.dotkv.storage.replica.Replica;
+import io.dotkv.storage.replica.store.DatabaseRows;
 
 /** Finds out what a storage has of a database. It reads the disk, so it runs on a reader. */
 record RemainsSearch(Engine engine, StagedPrograms programs, HintStore hints, AssignedReplicas assigned, Clock clock) {
 
     /** Rows come last, because the undoing of a program can bring some back. */
     Outcome<Remains> find(StorageState state, HomeCall.FindRemains call) {
-        if (state.actor() == null || assigned.isReleasing() || !state.held().stream().allMatch(replica -> replica.reading().voting())) {
+        if (state.actor() == null
+                || assigned.isReleasing()
+                || !state.held().stream().allMatch(replica -> replica.reading().voting())) {
             return Outcome.done(Remains.PARTITIONS);
         } else if (state.placement() < call.placement() || !hasStoredPlacements(state)) {
             return Outcome.done(Remains.OLD_LAYOUT);

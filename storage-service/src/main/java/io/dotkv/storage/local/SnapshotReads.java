@@ -136,8 +136,10 @@ final class SnapshotReads {
         if (request.limit() < 1) {
             return state.refuse(Refusal.Reason.NOT_UNDERSTOOD, "a page has at least one row, not " + request.limit());
         }
-        if (request.placement() != 0 && state.assignment().rules().hasChangedAfter(request.placement())) { return state.stale(request.placement()); }
-for (PartitionId partition : request.partitions()) {
+        if (request.placement() != 0 && state.assignment().rules().hasChangedAfter(request.placement())) {
+            return state.stale(request.placement());
+        }
+        for (PartitionId partition : request.partitions()) {
             if (state.replicaOf(partition) == null) {
                 return state.notHeld(partition);
             }

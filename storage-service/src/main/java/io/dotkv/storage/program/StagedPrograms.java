@@ -1,5 +1,4 @@
 package io.dotkv.storage.program;
-import io.dotkv.kernel.rules.RuleState;
 
 import com.google.common.collect.Iterables;
 import io.dotkv.commands.KeyRequest;
@@ -9,6 +8,7 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.kernel.rules.RuleState;
 import io.dotkv.storage.api.CommittedProgram;
 import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.ProgramId;
@@ -157,10 +157,13 @@ public final class StagedPrograms implements Holders.Programs {
     }
 
     /** Whether any program here has written a key of a database. */
-public boolean haveWritten(int database) {
-return listed().stream().flatMap(program -> program.keys().stream()).anyMatch(key -> RuleState.databaseOf(key) == database); }
+    public boolean haveWritten(int database) {
+        return listed().stream()
+                .flatMap(program -> program.keys().stream())
+                .anyMatch(key -> RuleState.databaseOf(key) == database);
+    }
 
-/** Whether a program that may still be undone has written any row of this row's key. */
+    /** Whether a program that may still be undone has written any row of this row's key. */
     public boolean isUndecided(Key row) {
         StagedProgram program = writerOf(row);
         return program != null && program.isUndecided();

@@ -2,7 +2,14 @@ package io.dotkv.storage.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.PartitionRule;
+import io.dotkv.kernel.PartitionRules;
+import io.dotkv.kernel.collections.ElementRows;
+import io.dotkv.kernel.collections.Kind;
+import io.dotkv.storage.api.strict.KeySpace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,5 +28,21 @@ class PartitioningTest {
             Partitioning partitioning = new Partitioning(Integer.parseInt(fields[1]));
             assertThat(partitioning.partitionOf(Key.of(fields[0])).number()).isEqualTo(Integer.parseInt(fields[2]));
         });
+    }
+
+    @Test
+    void eachDatabaseFollowsItsRule() {
+        Partitioning mixed =
+                new Partitioning(256, PartitionRules.all(PartitionRule.SLOT).with(2, PartitionRule.DATABASE));
+        for (int database : List.of(0, 2, 15)) {
+            for (String name : List.of("foo", "{foo}:a", "}x{foo}{bar}")) {
+                Key key = DatabaseKeys.stored(database, Key.of(name));
+                Key tagLatch = new Key(DatabaseKeys.stored(database, KeySpace.groupOf(Bytes.utf8(name))));
+                assertThat(List.of(key, tagLatch, new ElementRows(key, Kind.SET).element(Bytes.utf8("{e}"))))
+                        .allMatch(row -> mixed.partitionOf(row).number() == (database == 2 ? 2 : 12_182 >> 6));
+            }
+        }
+        Key strict = KeySpace.KEYS.row(Bytes.utf8("{foo}"));
+        assertThat(mixed.partitionOf(strict)).isEqualTo(new Partitioning(256).partitionOf(strict));
     }
 }

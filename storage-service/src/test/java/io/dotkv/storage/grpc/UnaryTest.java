@@ -190,11 +190,12 @@ class UnaryTest {
                 .isInstanceOfSatisfying(
                         Requests.KeepHint.class,
                         arrived -> assertThat(arrived)
-                                .isEqualTo(new Requests.KeepHint(12, 3, delta, "request 1", arrived.deadlineNanos(), 7)));
+                                .isEqualTo(
+                                        new Requests.KeepHint(12, 3, delta, "request 1", arrived.deadlineNanos(), 7)));
 
         Requests.NextHints next = new Requests.NextHints(11, 3, List.of(7L, 9L));
-        both.storage.hints = Outcome.done(
-                new HintPage(List.of(new Hint(10, 3, delta, "request 1", 1_000_000)), new TreeMap<>(Map.of(3, 4L, 5, 1L))));
+        both.storage.hints = Outcome.done(new HintPage(
+                List.of(new Hint(10, 3, delta, "request 1", 1_000_000)), new TreeMap<>(Map.of(3, 4L, 5, 1L))));
         assertThat(both.remote.call(next)).isCompletedWithValue(both.storage.hints);
         assertThat(both.storage.others.remove()).isEqualTo(next);
 

@@ -57,7 +57,7 @@ final class Discovery implements Nodes {
     private volatile Routes routes;
     private List<List<String>> layout = List.of();
     private List<String> rules = List.of();
-private String clusterId = "";
+    private String clusterId = "";
     private long layoutVersion;
     private boolean isFetchingLayout;
     private long ticks;
@@ -287,7 +287,8 @@ private String clusterId = "";
                 .whenComplete((fetched, thrown) -> {
                     isFetchingLayout = false;
                     if (fetched != null && of.equals(clusterId) && !contacts.isEmpty()) {
-                        layoutVersion = fetched.getVersion(); rules = fetched.getPartitionByList();
+                        layoutVersion = fetched.getVersion();
+                        rules = fetched.getPartitionByList();
                         layout = fetched.getPartitionsList().stream()
                                 .map(partition -> List.copyOf(partition.getNodesList()))
                                 .toList();

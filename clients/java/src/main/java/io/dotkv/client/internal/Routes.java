@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 public final class Routes {
     private final List<Endpoint> all;
     private final Map<String, Endpoint> answering;
-    private final List<List<String>> layout; private final KeyPartitions partitions;
+    private final List<List<String>> layout;
+    private final KeyPartitions partitions;
     private final AtomicReferenceArray<List<Endpoint>> known;
 
     /**
@@ -25,7 +26,8 @@ public final class Routes {
      * @param answering those that may be preferred as replicas, by the names of their nodes
      * @param layout the names of the replicas of each partition; empty while it is not known
      */
-    Routes(List<Endpoint> all, Map<String, Endpoint> answering, List<List<String>> layout, List<String> rules) { this.partitions = new KeyPartitions(layout.size(), rules);
+    Routes(List<Endpoint> all, Map<String, Endpoint> answering, List<List<String>> layout, List<String> rules) {
+        this.partitions = new KeyPartitions(layout.size(), rules);
         this.all = all;
         this.answering = answering;
         this.layout = layout;

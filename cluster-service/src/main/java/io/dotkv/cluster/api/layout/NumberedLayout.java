@@ -163,7 +163,9 @@ public final class NumberedLayout {
 
     /** The next version, which is also that of every placement. No partition may be moving. */
     public NumberedLayout renewed() {
-        return next(Arrays.stream(placements).map(placement -> placement.renewed(version + 1)).toArray(Placement[]::new));
+        return next(Arrays.stream(placements)
+                .map(placement -> placement.renewed(version + 1))
+                .toArray(Placement[]::new));
     }
 
     /** The same under the first version of the next {@linkplain RuleState generation}. */

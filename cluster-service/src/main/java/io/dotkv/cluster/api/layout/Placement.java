@@ -166,7 +166,9 @@ public final class Placement {
     }
 
     /** The same replicas, which refuse the requests of all earlier layouts. */
-    Placement renewed(long newVersion) { return new Placement(newVersion, phase, current, next, former); }
+    Placement renewed(long newVersion) {
+        return new Placement(newVersion, phase, current, next, former);
+    }
 
     /** The partition begins to move to these members. */
     Placement moved(long newVersion, int[] target) {

@@ -342,10 +342,20 @@ public record ClusterState(
         return copy(version + 1, layout, acceptors, retirements, moves, newAccess);
     }
 
-    ClusterState with(SettingsRecord newSettings) { return with(layout, newSettings); }
+    ClusterState with(SettingsRecord newSettings) {
+        return with(layout, newSettings);
+    }
 
-/** @param alike has the version and the placements of the present layout */
-ClusterState with(NumberedLayout alike, SettingsRecord newSettings) { return new ClusterState(version + 1, clusterId, clusterKey, nextNumber, members, departures, alike,
+    /** @param alike has the version and the placements of the present layout */
+    ClusterState with(NumberedLayout alike, SettingsRecord newSettings) {
+        return new ClusterState(
+                version + 1,
+                clusterId,
+                clusterKey,
+                nextNumber,
+                members,
+                departures,
+                alike,
                 acceptors,
                 retirements,
                 moves,

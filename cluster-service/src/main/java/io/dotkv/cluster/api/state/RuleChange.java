@@ -1,8 +1,8 @@
 package io.dotkv.cluster.api.state;
-import io.dotkv.kernel.rules.RuleState;
+
 import io.dotkv.cluster.api.layout.NumberedLayout;
 import io.dotkv.kernel.PartitionRule;
-
+import io.dotkv.kernel.rules.RuleState;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +20,10 @@ public sealed interface RuleChange extends StateChange {
         /** Whether the database has the rule, or is about to get it. */
         public boolean isNeedless(ClusterState state) {
             RuleState.Pending running = state.layout().ruleState().change();
-            return target == (running != null && running.database() == database ? running.target() : state.layout().rules().of(database));
+            return target
+                    == (running != null && running.database() == database
+                            ? running.target()
+                            : state.layout().rules().of(database));
         }
 
         @Override
@@ -29,7 +32,10 @@ public sealed interface RuleChange extends StateChange {
             if (isNeedless(state)) {
                 return new Outcome.Changed(state, 0);
             } else if (database == state.settings().value().strictDatabase()) {
-                return new Outcome.Refused(Refusal.UNFIT, "database " + database + " is the strict one, whose keys are always partitioned by their groups");
+                return new Outcome.Refused(
+                        Refusal.UNFIT,
+                        "database " + database
+                                + " is the strict one, whose keys are always partitioned by their groups");
             } else if (layout.ruleState().change() != null || layout.rules().of(database) != before) {
                 return new Outcome.Refused(Refusal.BUSY, "the rule of a database is just being changed; try again");
             } else if (layout.isMoving()) {
@@ -37,7 +43,11 @@ public sealed interface RuleChange extends StateChange {
             }
             long revision = state.settings().revision() + 1;
             RuleState begun = layout.ruleState().with(new RuleState.Pending(revision, database, target, false));
-            return new Outcome.Changed(state.with(layout.with(begun), new SettingsRecord(revision, state.settings().value())), 0);
+            return new Outcome.Changed(
+                    state.with(
+                            layout.with(begun),
+                            new SettingsRecord(revision, state.settings().value())),
+                    0);
         }
     }
 
@@ -52,8 +62,11 @@ public sealed interface RuleChange extends StateChange {
             } else if (running.isClosed()) {
                 return new Outcome.Changed(state, 0);
             }
-            RuleState closed = layout.ruleState().with(new RuleState.Pending(id, running.database(), running.target(), true));
-            return layout.isMoving() ? stillMoving() : changed(state, layout.renewed().with(closed));
+            RuleState closed =
+                    layout.ruleState().with(new RuleState.Pending(id, running.database(), running.target(), true));
+            return layout.isMoving()
+                    ? stillMoving()
+                    : changed(state, layout.renewed().with(closed));
         }
     }
 
@@ -70,7 +83,9 @@ public sealed interface RuleChange extends StateChange {
                 return outdated();
             }
             NumberedLayout next = state.layout().inNextGeneration();
-            return next.isMoving() ? stillMoving() : changed(state, next.with(next.ruleState().changed(running, next.version())));
+            return next.isMoving()
+                    ? stillMoving()
+                    : changed(state, next.with(next.ruleState().changed(running, next.version())));
         }
     }
 

@@ -14,7 +14,8 @@ public sealed interface StateChange
                 RetirementChange,
                 AccessChange,
                 SettingsChange,
-                DatabaseChange, RuleChange,
+                DatabaseChange,
+                RuleChange,
                 StateChange.Nothing {
     /** What comes of it. Nothing but the state and the wish decides. */
     Outcome apply(ClusterState state);

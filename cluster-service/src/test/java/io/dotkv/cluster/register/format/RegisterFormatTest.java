@@ -191,11 +191,11 @@ class RegisterFormatTest {
     @Test
     void anotherVersionIsNamed() {
         byte[] bytes = RegisterFormat.encode(States.formedBy("a"));
-        bytes[0] = 9;
+        bytes[0] = 10;
         seal(bytes);
         assertThatExceptionOfType(NewerFormatException.class)
                 .isThrownBy(() -> RegisterFormat.decodeState(bytes))
-                .withMessageContaining("unknown version 9");
+                .withMessageContaining("unknown version 10");
     }
 
     /**

@@ -88,7 +88,7 @@ public final class CommandCalls {
                 it.answeredBy(await(state, it.writes()).thenApply(Outcome::done));
             case HomeCall.Poll it -> it.answeredBy(epochs.poll(state, it).thenApply(Outcome::done));
             case HomeCall.FindRemains _ -> throw new IllegalArgumentException("a reader has to answer " + call);
-case HomeCall.PrepareStop it -> it.answeredBy(done(epochs.prepareStop(state)));
+            case HomeCall.PrepareStop it -> it.answeredBy(done(epochs.prepareStop(state)));
             case HomeCall.ListUnreplicated it -> it.answeredBy(done(programs.unreplicated()));
             case HomeCall.ReportLoad it ->
                 it.answeredBy(done(loads.report(it.member(), it.commands(), clock.monotonicNanos())));

@@ -24,7 +24,8 @@ public final class HintCodec {
                 .setRegistration(request.registration())
                 .setNodeNumber(request.node())
                 .setDelta(AlgebraCodec.encode(request.delta()))
-                .setRequestId(request.requestId()).setPlacement(request.placement())
+                .setRequestId(request.requestId())
+                .setPlacement(request.placement())
                 .build();
     }
 
@@ -34,7 +35,8 @@ public final class HintCodec {
                 StorageRequestCodec.positive("node_number", request.getNodeNumber()),
                 AlgebraCodec.decode(request.getDelta()),
                 StorageRequestCodec.requestId(request.getRequestId(), request.getRequestIdBytes()),
-                deadlineNanos, request.getPlacement());
+                deadlineNanos,
+                request.getPlacement());
     }
 
     public static FenceHintsRequest encode(Requests.FenceHints request) {
@@ -72,7 +74,8 @@ public final class HintCodec {
                     .setId(hint.id())
                     .setNodeNumber(hint.node())
                     .setDelta(AlgebraCodec.encode(hint.delta()))
-                    .setRequestId(hint.requestId()).setPlacement(hint.placement());
+                    .setRequestId(hint.requestId())
+                    .setPlacement(hint.placement());
         }
         return response.build();
     }
@@ -84,7 +87,8 @@ public final class HintCodec {
                         hint.getId(),
                         StorageRequestCodec.positive("node_number", hint.getNodeNumber()),
                         AlgebraCodec.decode(hint.getDelta()),
-                        StorageRequestCodec.requestId(hint.getRequestId(), hint.getRequestIdBytes()), hint.getPlacement()));
+                        StorageRequestCodec.requestId(hint.getRequestId(), hint.getRequestIdBytes()),
+                        hint.getPlacement()));
         return new HintPage(hints, decode(response.getKeptList()));
     }
 

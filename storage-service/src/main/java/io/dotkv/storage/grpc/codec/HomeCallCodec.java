@@ -1,11 +1,10 @@
 package io.dotkv.storage.grpc.codec;
-import io.dotkv.kernel.DatabaseKeys;
-import io.dotkv.storage.api.Remains;
 
 import com.google.common.primitives.Ints;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.encoding.ByteReader;
@@ -21,6 +20,7 @@ import io.dotkv.storage.api.HomeCall.Verdict;
 import io.dotkv.storage.api.KeyDot;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.ProgramId;
+import io.dotkv.storage.api.Remains;
 import io.dotkv.storage.api.Storage;
 import io.dotkv.wire.AlgebraCodec;
 import io.dotkv.wire.ReplyCodec;
@@ -45,7 +45,7 @@ public final class HomeCallCodec {
     private static final String AWAIT_CONFIRMED = ".awaitconfirmed";
     private static final String DRAIN = ".drain";
     private static final String FIND_REMAINS = ".findremains";
-private static final String POLL = ".poll";
+    private static final String POLL = ".poll";
     private static final String PREPARE_STOP = ".preparestop";
     private static final String REPORT_LOAD = ".reportload";
     private static final Bytes HOLD_BACK = Bytes.utf8("hold");
@@ -123,8 +123,13 @@ private static final String POLL = ".poll";
                         NO_KEY,
                         request(it, POLL, NO_KEY, EpochCodec.encode(it)).build(),
                         (reply, _) -> EpochCodec.decodeAnswer(bytesIn(reply), it)));
-            case HomeCall.FindRemains it -> it.answeredBy(transport.send(NO_KEY, request(it, FIND_REMAINS, NO_KEY, Argument.of(it.database())).build(), (reply, _) -> remainsIn(reply)));
-case HomeCall.PrepareStop it ->
+            case HomeCall.FindRemains it ->
+                it.answeredBy(transport.send(
+                        NO_KEY,
+                        request(it, FIND_REMAINS, NO_KEY, Argument.of(it.database()))
+                                .build(),
+                        (reply, _) -> remainsIn(reply)));
+            case HomeCall.PrepareStop it ->
                 it.answeredBy(transport.send(
                         NO_KEY,
                         request(it, PREPARE_STOP, NO_KEY).build(),
@@ -261,8 +266,11 @@ case HomeCall.PrepareStop it ->
                 reply(
                         storage.call(EpochCodec.decodePoll(word(command, 0), placement, deadlineNanos)),
                         answer -> Reply.of(EpochCodec.encode(answer)));
-            case FIND_REMAINS -> reply(storage.call(new HomeCall.FindRemains(placement, databaseIn(command), deadlineNanos)), remains -> Reply.of(Bytes.utf8(remains.name())));
-case PREPARE_STOP ->
+            case FIND_REMAINS ->
+                reply(
+                        storage.call(new HomeCall.FindRemains(placement, databaseIn(command), deadlineNanos)),
+                        remains -> Reply.of(Bytes.utf8(remains.name())));
+            case PREPARE_STOP ->
                 reply(
                         storage.call(new HomeCall.PrepareStop(placement, deadlineNanos)),
                         partitions -> Reply.of(EpochCodec.encode(partitions)));
@@ -302,11 +310,18 @@ case PREPARE_STOP ->
         return AlgebraCodec.decode(command.getArguments(index));
     }
 
-private static int databaseIn(io.dotkv.proto.storage.v1.Command command) throws MalformedException {
-long database = number(command, 0);
-if (database < 0 || database >= DatabaseKeys.COUNT) { throw new MalformedException("there is no database " + database); }
-return (int) database; }
+    private static int databaseIn(io.dotkv.proto.storage.v1.Command command) throws MalformedException {
+        long database = number(command, 0);
+        if (database < 0 || database >= DatabaseKeys.COUNT) {
+            throw new MalformedException("there is no database " + database);
+        }
+        return (int) database;
+    }
 
-private static Remains remainsIn(Reply reply) throws MalformedException {
-return Stream.of(Remains.values()).filter(each -> bytesIn(reply).equals(Bytes.utf8(each.name()))).findFirst().orElseThrow(() -> new MalformedException("the reply names no remains of a database")); }
+    private static Remains remainsIn(Reply reply) throws MalformedException {
+        return Stream.of(Remains.values())
+                .filter(each -> bytesIn(reply).equals(Bytes.utf8(each.name())))
+                .findFirst()
+                .orElseThrow(() -> new MalformedException("the reply names no remains of a database"));
+    }
 }

@@ -1,29 +1,32 @@
 package io.dotkv.storage.replica.store;
-import io.dotkv.storage.api.Remains;
-import io.dotkv.kernel.rules.RuleState;
-import io.dotkv.kernel.PartitionId;
-import io.dotkv.kernel.LeafKind;
-import io.dotkv.kernel.encoding.MalformedException;
-import io.dotkv.kernel.DatabaseKeys;
-import io.dotkv.kernel.collections.ElementRows;
-import io.dotkv.storage.api.ScanRange;
 
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.LeafKind;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.kernel.encoding.Encoding;
+import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.kernel.rules.RuleState;
+import io.dotkv.storage.api.Remains;
+import io.dotkv.storage.api.ScanRange;
 import io.dotkv.storage.api.engine.View;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** The rows of one database in one partition. */
 public record DatabaseRows(View view, PartitionId partition, int database) {
-    private static final Bytes AFTER_DATABASES = DatabaseKeys.PREFIX.concat(Bytes.wrap(new byte[] {DatabaseKeys.COUNT}));
+    private static final Bytes AFTER_DATABASES =
+            DatabaseKeys.PREFIX.concat(Bytes.wrap(new byte[] {DatabaseKeys.COUNT}));
 
     /** Whether there are any. Only the first row decides between live and deleted keys. */
     public Remains remainsAt(long wallMillis) throws MalformedException {
-        try (RowFinder keys = new RowFinder(view, partition, Bytes.EMPTY, DatabaseKeys.prefix(database), ScanRange.ALL)) {
+        try (RowFinder keys =
+                new RowFinder(view, partition, Bytes.EMPTY, DatabaseKeys.prefix(database), ScanRange.ALL)) {
             if (keys.next() != null) {
-                boolean isDeleted = Encoding.decodeRow(keys.encodedRow()).liveAt(wallMillis).leaves().stream().allMatch(leaf -> LeafKind.of(leaf).isRecord());
+                boolean isDeleted = Encoding.decodeRow(keys.encodedRow()).liveAt(wallMillis).leaves().stream()
+                        .allMatch(leaf -> LeafKind.of(leaf).isRecord());
                 return isDeleted ? Remains.DELETED_KEYS : Remains.KEYS;
             }
         }

@@ -26,8 +26,8 @@ public record KeySample(long keys, long rowsRead) {
     /** Fewer rows in whole partitions say less than their share of the bytes. */
     private static final int SIGNIFICANT_ROWS = 1_000;
 
-/** A partition with twice the mean of rows, and so many more, shows that the keys are not spread evenly. */
-private static final int CHANCE_ROWS = 32;
+    /** A partition with twice the mean of rows, and so many more, shows that the keys are not spread evenly. */
+    private static final int CHANCE_ROWS = 32;
 
     /** An engine may keep such rows apart from their keys, and then cannot measure a range of a few. */
     private static final int LARGE_ROW_BYTES = 16 << 10;
@@ -44,18 +44,20 @@ private static final int CHANCE_ROWS = 32;
     /** @param sampled is given each row that is read */
     static KeySample of(Engine engine, List<PartitionId> partitions, Bytes prefix, BiConsumer<Key, byte[]> sampled) {
         long rows = 0;
-        long bytes = 0; long mostOfOne = 0;
+        long bytes = 0;
+        long mostOfOne = 0;
         for (int whole = 0; whole < partitions.size(); whole++) {
             long rowsOfWhole = rows;
             try (RowFinder finder = new RowFinder(engine, partitions.get(whole), Bytes.EMPTY, prefix, ScanRange.ALL)) {
                 for (Key key = finder.next(); key != null; key = finder.next(), rows++) {
                     mostOfOne = Math.max(mostOfOne, rows - rowsOfWhole);
-if (rows >= MAX_ROWS || bytes >= MAX_BYTES) {
-                        double keys = rowsOfWhole >= SIGNIFICANT_ROWS && mostOfOne <= 2 * rowsOfWhole / whole + CHANCE_ROWS
-                                ? (double) rowsOfWhole * partitions.size() / whole
-                                : bytes / rows >= LARGE_ROW_BYTES
-                                        ? rows / shareOfLargeRows(engine, bytes, whole, partitions.size())
-                                        : rows / shareOfBytes(engine, partitions, prefix, whole, key);
+                    if (rows >= MAX_ROWS || bytes >= MAX_BYTES) {
+                        double keys =
+                                rowsOfWhole >= SIGNIFICANT_ROWS && mostOfOne <= 2 * rowsOfWhole / whole + CHANCE_ROWS
+                                        ? (double) rowsOfWhole * partitions.size() / whole
+                                        : bytes / rows >= LARGE_ROW_BYTES
+                                                ? rows / shareOfLargeRows(engine, bytes, whole, partitions.size())
+                                                : rows / shareOfBytes(engine, partitions, prefix, whole, key);
                         return new KeySample(Math.round(keys), MAX_ROWS);
                     }
                     byte[] row = finder.encodedRow();

@@ -1,5 +1,4 @@
 package io.dotkv.cli.cluster;
-import io.dotkv.client.admin.cluster.RuleOutcome;
 
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.Json;
@@ -10,6 +9,7 @@ import io.dotkv.cli.option.ClientOptions;
 import io.dotkv.cli.option.OutputOption;
 import io.dotkv.client.DotKv;
 import io.dotkv.client.admin.cluster.DatabaseInfo;
+import io.dotkv.client.admin.cluster.RuleOutcome;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -21,7 +21,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "database",
         description = {
-            "Shows the settings of the numbered databases, or gives one of them a region or a rule of partitioning.", "A region runs all commands of its database, so that counters, locks and queues work across "
+            "Shows the settings of the numbered databases, or gives one of them a region or a rule of partitioning.",
+            "A region runs all commands of its database, so that counters, locks and queues work across "
                     + "regions. Other regions refuse those commands while they cannot reach it."
         })
 final class ClusterDatabaseCommand extends WriteCommand {
@@ -38,8 +39,13 @@ final class ClusterDatabaseCommand extends WriteCommand {
                     + "All nodes must be up. Default: no change.")
     private @Nullable String region;
 
-@Option(names = "--partition-by", paramLabel = "RULE", description = "Partition the database by key, slot or database. It must be empty, and all nodes must be up. " + "Default: no change.")
-private @Nullable String rule;
+    @Option(
+            names = "--partition-by",
+            paramLabel = "RULE",
+            description =
+                    "Partition the database by key, slot or database. It must be empty, and all nodes must be up. "
+                            + "Default: no change.")
+    private @Nullable String rule;
 
     @Mixin
     private OutputOption output = new OutputOption();
@@ -52,13 +58,18 @@ private @Nullable String rule;
         UsageException.refuse(number != null && (number < 0 || number > LAST), "a database is 0 to " + LAST);
         UsageException.refuse(region != null && number == null, "--region needs the number of a database");
         UsageException.refuse("".equals(region), "--region is the name of a region, or none");
-        UsageException.refuse(rule != null && (number == null || region != null), "--partition-by needs the number of a database, and no --region");
-UsageException.refuse(rule != null && !rule.matches(ClusterPartitionByCommand.RULES), "--partition-by is key, slot or database");
-try (DotKv db = options.open()) {
-if (number != null && rule != null) {
-RuleOutcome outcome = db.admin().cluster().partitionBy(number, rule);
-show(List.of(outcome.database()));
-return ClusterPartitionByCommand.report(outcome, rule, console); }
+        UsageException.refuse(
+                rule != null && (number == null || region != null),
+                "--partition-by needs the number of a database, and no --region");
+        UsageException.refuse(
+                rule != null && !rule.matches(ClusterPartitionByCommand.RULES),
+                "--partition-by is key, slot or database");
+        try (DotKv db = options.open()) {
+            if (number != null && rule != null) {
+                RuleOutcome outcome = db.admin().cluster().partitionBy(number, rule);
+                show(List.of(outcome.database()));
+                return ClusterPartitionByCommand.report(outcome, rule, console);
+            }
             if (number != null && region != null) {
                 String wanted = region.equals(DatabaseReport.NONE) ? "" : region;
                 return changed(db.admin().cluster().setDatabaseRegion(number, wanted), wanted);

@@ -26,7 +26,9 @@ record DatabaseReport(List<DatabaseInfo> databases) {
                                     .map(next -> " -> " + shown(next))
                                     .orElse(""),
                     Long.toString(each.maxBytes()),
-                    each.evictionPolicy(), each.partitionBy() + each.nextPartitionBy().map(next -> " -> " + next).orElse(""));
+                    each.evictionPolicy(),
+                    each.partitionBy()
+                            + each.nextPartitionBy().map(next -> " -> " + next).orElse(""));
         }
         return table;
     }
@@ -41,17 +43,24 @@ record DatabaseReport(List<DatabaseInfo> databases) {
                 .with("strict", database.isStrict())
                 .with("region", database.region())
                 .with("maxBytes", database.maxBytes())
-                .with("evictionPolicy", database.evictionPolicy()).with("partitionBy", database.partitionBy());
-Fields all = database.nextPartitionBy().map(next -> fields.with("nextPartitionBy", next)).orElse(fields);
+                .with("evictionPolicy", database.evictionPolicy())
+                .with("partitionBy", database.partitionBy());
+        Fields all = database.nextPartitionBy()
+                .map(next -> fields.with("nextPartitionBy", next))
+                .orElse(fields);
         return database.nextRegion()
-                .map(next -> all.with("nextRegion", next).with("awaitedNodes", database.awaitedNodes())).orElse(all);
+                .map(next -> all.with("nextRegion", next).with("awaitedNodes", database.awaitedNodes()))
+                .orElse(all);
     }
 
     /** @param contested the databases in which two regions have written the same hash */
     List<String> notes(List<Integer> contested) {
         List<String> notes = new ArrayList<>();
         for (DatabaseInfo each : databases) {
-            int number = each.number(); each.nextPartitionBy().ifPresent(next -> notes.add("Database " + number + " will be partitioned by " + next + " if all nodes find it empty."));
+            int number = each.number();
+            each.nextPartitionBy()
+                    .ifPresent(next -> notes.add(
+                            "Database " + number + " will be partitioned by " + next + " if all nodes find it empty."));
             if (each.nextRegion().isPresent()) {
                 notes.add("The region of database " + number + " is changing to "
                         + shown(each.nextRegion().get()) + ". Its commands wait for "

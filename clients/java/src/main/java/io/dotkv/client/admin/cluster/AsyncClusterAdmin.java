@@ -53,7 +53,8 @@ import org.jspecify.annotations.Nullable;
 /** {@link ClusterAdmin} with methods that return at once. Threading: any thread. */
 public final class AsyncClusterAdmin {
     private static final Duration PAUSE = Duration.ofMillis(250);
-    private static final Duration HANDOVER_PATIENCE = Duration.ofSeconds(45); private static final Duration RULE_PATIENCE = Duration.ofMinutes(2);
+    private static final Duration HANDOVER_PATIENCE = Duration.ofSeconds(45);
+    private static final Duration RULE_PATIENCE = Duration.ofMinutes(2);
     private static final Call<GetDatabasesRequest, GetDatabasesResponse> DATABASES =
             Call.read(ClusterServiceGrpc.getGetDatabasesMethod(), GetDatabasesRequest.getDefaultInstance());
 
@@ -117,19 +118,36 @@ public final class AsyncClusterAdmin {
     }
 
     /** See {@link ClusterAdmin#partitionBy(int, String)}. */
-public CompletionStage<RuleOutcome> partitionBy(int database, String rule) {
-return Stages.then(change(ClusterServiceGrpc.getUpdateDatabaseMethod(), UpdateDatabaseRequest.newBuilder().setDatabase(database).setPartitionBy(rule).build(), UpdateDatabaseResponse::getRevision),
-revision -> afterRuleChange(database, rule, revision)); }
+    public CompletionStage<RuleOutcome> partitionBy(int database, String rule) {
+        return Stages.then(
+                change(
+                        ClusterServiceGrpc.getUpdateDatabaseMethod(),
+                        UpdateDatabaseRequest.newBuilder()
+                                .setDatabase(database)
+                                .setPartitionBy(rule)
+                                .build(),
+                        UpdateDatabaseResponse::getRevision),
+                revision -> afterRuleChange(database, rule, revision));
+    }
 
-private CompletableFuture<RuleOutcome> afterRuleChange(int database, String rule, long revision) {
-long endNanos = System.nanoTime() + RULE_PATIENCE.toNanos();
-CompletableFuture<GetDatabasesResponse> last = Polling.until(caller, PAUSE, before -> caller.call(DATABASES),
-all -> (all.getRevision() >= revision && all.getDatabases(database).getNextPartitionBy().isEmpty()) || System.nanoTime() - endNanos >= 0);
-return Stages.map(last, all -> {
-DatabaseInfo after = DatabaseInfo.decode(all.getDatabases(database));
-return new RuleOutcome(after, after.partitionBy().equals(rule) ? "" : all.getObjection()); }); }
+    private CompletableFuture<RuleOutcome> afterRuleChange(int database, String rule, long revision) {
+        long endNanos = System.nanoTime() + RULE_PATIENCE.toNanos();
+        CompletableFuture<GetDatabasesResponse> last = Polling.until(
+                caller,
+                PAUSE,
+                before -> caller.call(DATABASES),
+                all -> (all.getRevision() >= revision
+                                && all.getDatabases(database)
+                                        .getNextPartitionBy()
+                                        .isEmpty())
+                        || System.nanoTime() - endNanos >= 0);
+        return Stages.map(last, all -> {
+            DatabaseInfo after = DatabaseInfo.decode(all.getDatabases(database));
+            return new RuleOutcome(after, after.partitionBy().equals(rule) ? "" : all.getObjection());
+        });
+    }
 
-private CompletableFuture<DatabaseInfo> afterHandover(int database, long revision) {
+    private CompletableFuture<DatabaseInfo> afterHandover(int database, long revision) {
         long endNanos = System.nanoTime() + HANDOVER_PATIENCE.toNanos();
         CompletableFuture<GetDatabasesResponse> last = Polling.until(
                 caller,
@@ -298,8 +316,10 @@ private CompletableFuture<DatabaseInfo> afterHandover(int database, long revisio
 
     /** See {@link ClusterAdmin#planGiveUp(String)}. */
     public CompletionStage<RegionLoss> planGiveUp(String region) {
-        GiveUpRegionRequest request =
-                GiveUpRegionRequest.newBuilder().setRegion(region).setKnowsRules(true).build();
+        GiveUpRegionRequest request = GiveUpRegionRequest.newBuilder()
+                .setRegion(region)
+                .setKnowsRules(true)
+                .build();
         return Stages.map(caller.call(Call.read(ClusterServiceGrpc.getGiveUpRegionMethod(), request)), RegionLoss::of);
     }
 
@@ -308,7 +328,8 @@ private CompletableFuture<DatabaseInfo> afterHandover(int database, long revisio
         return change(
                 ClusterServiceGrpc.getGiveUpRegionMethod(),
                 GiveUpRegionRequest.newBuilder()
-                        .setRegion(region).setKnowsRules(true)
+                        .setRegion(region)
+                        .setKnowsRules(true)
                         .setConfirm(true)
                         .build(),
                 RegionLoss::of);

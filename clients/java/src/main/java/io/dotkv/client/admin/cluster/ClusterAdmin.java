@@ -76,7 +76,9 @@ public final class ClusterAdmin {
      *
      * @param rule {@code key}, {@code slot} or {@code database}
      */
-    public RuleOutcome partitionBy(int database, String rule) { return Blocking.await(async.partitionBy(database, rule)); }
+    public RuleOutcome partitionBy(int database, String rule) {
+        return Blocking.await(async.partitionBy(database, rule));
+    }
 
     /**
      * Asks every member in which databases two regions have written several fields of the same hash concurrently since

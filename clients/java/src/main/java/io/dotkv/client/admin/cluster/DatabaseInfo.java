@@ -24,7 +24,9 @@ public record DatabaseInfo(
         Optional<String> nextRegion,
         List<String> awaitedNodes,
         long maxBytes,
-        String evictionPolicy, String partitionBy, Optional<String> nextPartitionBy) {
+        String evictionPolicy,
+        String partitionBy,
+        Optional<String> nextPartitionBy) {
 
     static DatabaseInfo decode(Database database) {
         return new DatabaseInfo(
@@ -34,6 +36,8 @@ public record DatabaseInfo(
                 database.hasNextRegion() ? Optional.of(database.getNextRegion()) : Optional.empty(),
                 List.copyOf(database.getAwaitedNodesList()),
                 database.getMaxBytes(),
-                database.getEvictionPolicy(), database.getPartitionBy(), Optional.of(database.getNextPartitionBy()).filter(rule -> !rule.isEmpty()));
+                database.getEvictionPolicy(),
+                database.getPartitionBy(),
+                Optional.of(database.getNextPartitionBy()).filter(rule -> !rule.isEmpty()));
     }
 }

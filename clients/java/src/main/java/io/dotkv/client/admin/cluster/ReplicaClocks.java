@@ -1,6 +1,4 @@
 package io.dotkv.client.admin.cluster;
-import io.dotkv.client.internal.KeyPartitions;
-import io.dotkv.proto.cluster.v1.GetLayoutResponse;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
@@ -11,10 +9,11 @@ import io.dotkv.client.admin.storage.StoredRow;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.client.internal.Call;
 import io.dotkv.client.internal.ClusterSurvey;
+import io.dotkv.client.internal.KeyPartitions;
 import io.dotkv.client.internal.Messages;
-import io.dotkv.client.internal.Routes;
 import io.dotkv.proto.cluster.v1.Addresses;
 import io.dotkv.proto.cluster.v1.GetClusterResponse;
+import io.dotkv.proto.cluster.v1.GetLayoutResponse;
 import io.dotkv.proto.storage.v1.ActorDots;
 import io.dotkv.proto.storage.v1.DotSet;
 import io.dotkv.proto.storage.v1.GetClocksRequest;
@@ -33,9 +32,9 @@ import java.util.concurrent.CompletableFuture;
 /** Which writes the replicas on some nodes had at one time, see {@link ClusterAdmin#clocks}. Immutable. */
 public final class ReplicaClocks {
     /** Replaces the field partitions, so that a release without rules refuses the text. */
-private static final String WITH_RULES = "partitions_with_rules";
+    private static final String WITH_RULES = "partitions_with_rules";
 
-private final String clusterId;
+    private final String clusterId;
     private final KeyPartitions partitions;
     private final SortedMap<String, GetClocksResponse> byNode;
     private final Map<Integer, List<DotSet>> byPartition = new HashMap<>();
@@ -58,11 +57,17 @@ private final String clusterId;
                 .map(ClusterSurvey.View::cluster)
                 .max(Comparator.comparingInt(GetClusterResponse::getPartitions))
                 .orElseThrow();
-        CompletableFuture<List<String>> rules = survey.inCluster().map(node -> node.call(MoveSurvey.LAYOUT).<List<String>>thenApply(GetLayoutResponse::getPartitionByList)).orElseGet(() -> CompletableFuture.completedFuture(List.of()));
-return survey.askMembers(
+        CompletableFuture<List<String>> rules = survey.inCluster()
+                .map(node ->
+                        node.call(MoveSurvey.LAYOUT).<List<String>>thenApply(GetLayoutResponse::getPartitionByList))
+                .orElseGet(() -> CompletableFuture.completedFuture(List.of()));
+        return survey.askMembers(
                         Addresses::getStorage,
                         Call.read(StorageServiceGrpc.getGetClocksMethod(), GetClocksRequest.getDefaultInstance()))
-                .thenCombine(rules, (answers, known) -> new ReplicaClocks(cluster.getClusterId(), new KeyPartitions(cluster.getPartitions(), known), answers));
+                .thenCombine(
+                        rules,
+                        (answers, known) -> new ReplicaClocks(
+                                cluster.getClusterId(), new KeyPartitions(cluster.getPartitions(), known), answers));
     }
 
     /** The cluster that the nodes belong to. */
@@ -129,8 +134,12 @@ return survey.askMembers(
         });
         JsonObject all = new JsonObject();
         all.addProperty("cluster_id", clusterId);
-        if (partitions.rules().isEmpty()) { all.addProperty("partitions", partitions.partitions()); } else {
-all.addProperty(WITH_RULES, partitions.partitions()); all.addProperty("partition_by", String.join(",", partitions.rules())); }
+        if (partitions.rules().isEmpty()) {
+            all.addProperty("partitions", partitions.partitions());
+        } else {
+            all.addProperty(WITH_RULES, partitions.partitions());
+            all.addProperty("partition_by", String.join(",", partitions.rules()));
+        }
         all.add("nodes", nodes);
         return all.toString();
     }
@@ -143,9 +152,11 @@ all.addProperty(WITH_RULES, partitions.partitions()); all.addProperty("partition
     public static ReplicaClocks parse(String json) {
         try {
             JsonObject all = JsonParser.parseString(json).getAsJsonObject();
-            List<String> rules = all.has("partition_by") ? List.of(all.get("partition_by").getAsString().split(",", -1)) : List.of();
-String count = rules.isEmpty() ? "partitions" : WITH_RULES;
-if (!all.has("cluster_id") || !all.has(count) || !all.has("nodes")) {
+            List<String> rules = all.has("partition_by")
+                    ? List.of(all.get("partition_by").getAsString().split(",", -1))
+                    : List.of();
+            String count = rules.isEmpty() ? "partitions" : WITH_RULES;
+            if (!all.has("cluster_id") || !all.has(count) || !all.has("nodes")) {
                 throw new IllegalArgumentException("it lacks one of the fields cluster_id, partitions and nodes");
             }
             SortedMap<String, GetClocksResponse> byNode = new TreeMap<>();
@@ -158,7 +169,9 @@ if (!all.has("cluster_id") || !all.has(count) || !all.has("nodes")) {
                 byNode.put(node, clocks.build());
             }
             return new ReplicaClocks(
-                    all.get("cluster_id").getAsString(), new KeyPartitions(all.get(count).getAsInt(), rules), byNode);
+                    all.get("cluster_id").getAsString(),
+                    new KeyPartitions(all.get(count).getAsInt(), rules),
+                    byNode);
         } catch (JsonParseException
                 | IllegalStateException
                 | UnsupportedOperationException

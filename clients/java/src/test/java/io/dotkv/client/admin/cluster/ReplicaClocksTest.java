@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.dotkv.client.admin.storage.StoredRow;
 import io.dotkv.client.data.Bytes;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
@@ -39,5 +40,25 @@ class ReplicaClocksTest {
         for (String text : List.of("", "[1]", "{}", "{\"cluster_id\": \"c\", \"partitions\": \"x\", \"nodes\": {}}")) {
             assertThatIllegalArgumentException().isThrownBy(() -> ReplicaClocks.parse(text));
         }
+    }
+
+    @Test
+    void aKeyIsLookedUpByTheRuleOfItsDatabase() {
+        String json = ReplicaClocks.parse("""
+                {"cluster_id": "c", "partitions_with_rules": 256, "partition_by": "slot,slot,database", "nodes": {
+                  "n": {"clocks": [{"partition": 190, "clock": {"floors": [{"node": 4, "boot": 2}]}},
+                    {"partition": 2, "clock": {"floors": [{"node": 4, "boot": 2}]}}]}}}
+                """).toJson();
+        ReplicaClocks clocks = ReplicaClocks.parse(json);
+        StoredRow.Leaf leaf = new StoredRow.Leaf(4, 1, 1, Bytes.EMPTY, 0, Bytes.EMPTY, Optional.empty());
+        for (int database = 0; database < 3; database++) {
+            Bytes prefix = Bytes.copyOf(
+                    HexFormat.of().parseHex(database == 0 ? "" : "ff00646b760064ff9c41e70bd258a60" + database));
+            assertThat(clocks.contains(prefix.concat(Bytes.of("foo")), leaf)).isTrue();
+            assertThat(clocks.contains(prefix.concat(Bytes.of("a{foo}")), leaf)).isTrue();
+            assertThat(clocks.contains(prefix.concat(Bytes.of("{}{foo}")), leaf))
+                    .isEqualTo(database == 2);
+        }
+        assertThat(json).as("what release 1.2.0 requires").doesNotContain("\"partitions\"");
     }
 }
