@@ -115,12 +115,15 @@ public final class ProgramResend {
                 .call(new HomeCall.Decide(
                         topology.placement(), program.id(), found.decision(), found.rows(), deadlineNanos()))
                 .thenCompose(isFinal -> isFinal.equals(Outcome.done(true))
-                        ? send(CommittedProgram.ofFinal(program.writes()), own, topology)
+                        ? send(program.asFinal(), own, topology)
                         : CompletableFuture.completedFuture(false));
     }
 
     private CompletableFuture<Boolean> mayRelease(
             CommittedProgram program, List<ReplicaClient> others, Topology topology) {
+        if (program.isOutdatedBy(topology.layout().ruleState())) {
+            return CompletableFuture.completedFuture(true);
+        }
         PackedWrites writes = program.writes();
         Requests.ApplyAll call = new Requests.ApplyAll(
                 topology.placement(),

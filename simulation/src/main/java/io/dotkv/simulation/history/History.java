@@ -6,6 +6,7 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.PartitionRules;
 import io.dotkv.storage.api.Partitioning;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -19,7 +20,7 @@ import java.util.function.LongSupplier;
 
 /** The recorded history of a run: every issued dot, and the results that clients received for their writes. */
 public final class History {
-    private final Partitioning partitioning;
+    private Partitioning partitioning;
     private final int losses;
     private final Map<PartitionId, Map<Dot, IssuedDot>> issues = new TreeMap<>();
     private final Map<Key, List<IssuedDot>> byKey = new TreeMap<>();
@@ -49,6 +50,11 @@ public final class History {
     /** The true time. */
     public long nowNanos() {
         return nowNanos.getAsLong();
+    }
+
+    /** Takes the newest rules. Only a database that commands alone have written may change its rule. */
+    public void follow(PartitionRules rules) {
+        partitioning = new Partitioning(partitioning.partitions(), rules);
     }
 
     public PartitionId partitionOf(Key key) {

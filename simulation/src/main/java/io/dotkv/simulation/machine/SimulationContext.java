@@ -6,6 +6,7 @@ import io.dotkv.cluster.api.state.MemberRole;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.PartitionRules;
 import io.dotkv.kernel.simulated.SimulatedTime;
 import io.dotkv.replication.api.AppliedWrite;
 import io.dotkv.replication.api.Operation;
@@ -48,6 +49,11 @@ public interface SimulationContext {
     FaultHooks fittings();
 
     ClusterProfile profile();
+
+    /** How the databases are partitioned when the cluster forms. */
+    default PartitionRules firstRules() {
+        return PartitionRules.BY_KEY;
+    }
 
     /** What a node is to hold of the data. */
     MemberRole roleOf(NodeId node);

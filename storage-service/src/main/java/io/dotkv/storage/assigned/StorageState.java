@@ -6,6 +6,7 @@ import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.rules.RuleState;
 import io.dotkv.storage.api.Assignment;
 import io.dotkv.storage.api.HomeEpoch;
 import io.dotkv.storage.api.Isolation;
@@ -74,7 +75,7 @@ public final class StorageState {
                 new KeyEstimate(this.held.stream().map(Replica::partition).toList());
         this.assignment = assignment;
         this.actor = actor;
-        this.partitioning = new Partitioning(assignment.partitions());
+        this.partitioning = assignment.partitioning();
         this.replicas = new Replica[assignment.partitions()];
         for (Replica replica : held) {
             replicas[replica.partition().number()] = replica;
@@ -105,6 +106,10 @@ public final class StorageState {
      * @param needed the vote that the replica must have
      */
     public Lookup find(Key key, long placement, Vote needed) {
+        Refusal byRules = refusalByRules(key, placement);
+        if (byRules != null) {
+            return new NotTaken(byRules);
+        }
         PartitionId partition = partitioning.partitionOf(key);
         if (!(find(partition) instanceof Found found)) {
             return new NotTaken(notHeld(partition));
@@ -113,6 +118,19 @@ public final class StorageState {
             return new NotTaken(stale(placement, found.replica.reading().placement()));
         }
         return !found.replica.reading().vote().covers(needed) ? new NotTaken(notVoting(partition)) : found;
+    }
+
+    /** Null unless the database of a key is closed, or the sender of a request may mean another partition. */
+    private @Nullable Refusal refusalByRules(Key key, long placement) {
+        RuleState rules = assignment.rules();
+        if (rules.isClosed(key)) {
+            return refuse(
+                    Refusal.Reason.STALE_PLACEMENT,
+                    "database " + RuleState.databaseOf(key) + " is closed while its rule of partitioning changes");
+        }
+        return rules.hasChangedAfter(placement, key) || rules.isBehind(placement(), placement)
+                ? stale(placement)
+                : null;
     }
 
     public PartitionId partitionOf(Key key) {

@@ -343,6 +343,11 @@ public record ClusterState(
     }
 
     ClusterState with(SettingsRecord newSettings) {
+        return with(layout, newSettings);
+    }
+
+    /** @param alike has the version and the placements of the present layout */
+    ClusterState with(NumberedLayout alike, SettingsRecord newSettings) {
         return new ClusterState(
                 version + 1,
                 clusterId,
@@ -350,7 +355,7 @@ public record ClusterState(
                 nextNumber,
                 members,
                 departures,
-                layout,
+                alike,
                 acceptors,
                 retirements,
                 moves,

@@ -15,6 +15,7 @@ public sealed interface StateChange
                 AccessChange,
                 SettingsChange,
                 DatabaseChange,
+                RuleChange,
                 StateChange.Nothing {
     /** What comes of it. Nothing but the state and the wish decides. */
     Outcome apply(ClusterState state);

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.commands.Reply;
+import io.dotkv.kernel.RedisSlots;
 import io.dotkv.net.HostPort;
 import java.util.HashSet;
 import java.util.List;
@@ -28,7 +29,7 @@ final class ClusterShardTest {
         "foo{{bar}}zap, 4015"
     })
     void aKeyHasTheSlotThatRedisGivesIt(String key, int slot) {
-        assertThat(KeySlots.of(key.getBytes(UTF_8))).isEqualTo(slot);
+        assertThat(RedisSlots.of(key.getBytes(UTF_8))).isEqualTo(slot);
     }
 
     @Test
