@@ -136,13 +136,13 @@ public final class CommandRequests {
      * {@link #COMMON}. For example, the tag latch of {@code {user1}:cart} is named {@code {user1}}. The request has
      * carried the client's key so far, because the client's roles are checked against that key.
      */
-    private static LatchRequest resolved(LatchRequest request) {
+    private LatchRequest resolved(LatchRequest request) {
         Key key = switch (request.target()) {
             case KEY -> request.key();
             case TAG ->
                 new Key(DatabaseKeys.stored(
                         DatabaseKeys.databaseOf(request.key()), KeySpace.groupOf(DatabaseKeys.nameOf(request.key()))));
-            case COMMON -> COMMON;
+            case COMMON -> commonLatchOf(DatabaseKeys.databaseOf(request.key()));
         };
         return new LatchRequest(request.action(), LatchRequest.Target.KEY, key, request.note());
     }
@@ -166,4 +166,8 @@ public final class CommandRequests {
                                 .findFirst()
                                 .orElse(held.getLast()))));
     }
+
+/** A database of one piece has a common latch of its own, so that its scripts need no other home. */
+private Key commonLatchOf(int database) { Topology topology = port.topology().get();
+return topology != null && topology.partitioning().rules().of(database) == PartitionRule.DATABASE ? DatabaseKeys.stored(database, COMMON) : COMMON; }
 }

@@ -48,7 +48,9 @@ public final class LocalHome implements CommandHome, HomeReports {
     /** Stands for all partitions, if they have the same replicas. */
     private static final PartitionId FIRST = new PartitionId(0);
 
-    private final Cluster cluster;
+    private static final List<Bytes> ANY_NAME = List.of(Bytes.utf8("any"));
+
+private final Cluster cluster;
     private final Homes homes;
     private final DatabaseRouter router;
     private final ReplicationPorts ports;
@@ -115,8 +117,10 @@ public final class LocalHome implements CommandHome, HomeReports {
         return home.map(ReplicaClient::node);
     }
 
-    private static List<Key> stored(int database, List<Bytes> names) {
-        return Lists.transform(names, name -> new Key(DatabaseKeys.stored(database, name)));
+    /** In a database of one piece, any key stands for all. */
+private List<Key> stored(int database, List<Bytes> names) { Topology under = topology.get();
+boolean isOnePiece = under != null && under.partitioning().rules().of(database) == PartitionRule.DATABASE;
+return Lists.transform(isOnePiece ? ANY_NAME : names, name -> new Key(DatabaseKeys.stored(database, name)));
     }
 
     private static PartitionId partitionOf(List<Key> keys, Topology under) {
