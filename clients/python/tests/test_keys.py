@@ -151,8 +151,7 @@ class ClusterViewTest(ClusterTest):
         members = {member.name: member.endpoint for member in self.db.admin().status().members}
         self.assertCountEqual(members.values(), endpoints())
         for name, endpoint in members.items():
-            keys = map(str, range(999))
-            key = next(k for k in keys if layout[partition_of(k.encode(), len(layout), ["slot"])][0] == name)
+            key = next(k for k in map(str, range(999)) if layout[partition_of(k.encode(), len(layout))][0] == name)
             eventually(lambda key=key, endpoint=endpoint: self._refuser_of(key) == endpoint)
 
     def _refuser_of(self, key):

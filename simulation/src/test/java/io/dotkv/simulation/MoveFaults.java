@@ -1,4 +1,5 @@
 package io.dotkv.simulation;
+import io.dotkv.kernel.rules.RuleState;
 
 import io.dotkv.cluster.api.Agreement;
 import io.dotkv.cluster.api.Cluster;
@@ -41,6 +42,9 @@ import java.util.function.UnaryOperator;
  * What can be planted while partitions move. {@code MovingPartitionLawTest} shows that each rule of a move is needed.
  */
 public final class MoveFaults {
+/** Above every layout of a run, and under the same rules of partitioning. */
+private static final long NEWEST_PLACEMENT = RuleState.nextGeneration(1) - 1;
+
     private MoveFaults() {}
 
     /** Hooks into the calls of nodes to storages that know the layouts which nodes have shown. */
@@ -190,7 +194,7 @@ public final class MoveFaults {
             public void mutate(Requests.Mutate request, MutationListener listener) {
                 super.mutate(
                         new Requests.Mutate(
-                                Long.MAX_VALUE,
+                                NEWEST_PLACEMENT,
                                 request.key(),
                                 request.mutation(),
                                 request.requestId(),
@@ -200,11 +204,11 @@ public final class MoveFaults {
         }.on(
                         Requests.Read.class,
                         request ->
-                                storage.call(new Requests.Read(Long.MAX_VALUE, request.key(), request.deadlineNanos())))
+                                storage.call(new Requests.Read(NEWEST_PLACEMENT, request.key(), request.deadlineNanos())))
                 .on(
                         Requests.Apply.class,
                         request -> storage.call(new Requests.Apply(
-                                Long.MAX_VALUE, request.delta(), request.requestId(), request.deadlineNanos())));
+                                NEWEST_PLACEMENT, request.delta(), request.requestId(), request.deadlineNanos())));
     }
 
     /** A copy leaves out the first row of each partition, and says that it is complete. */
