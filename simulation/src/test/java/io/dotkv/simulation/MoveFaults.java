@@ -1,5 +1,4 @@
 package io.dotkv.simulation;
-import io.dotkv.kernel.rules.RuleState;
 
 import io.dotkv.cluster.api.Agreement;
 import io.dotkv.cluster.api.Cluster;
@@ -16,6 +15,7 @@ import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.Subscription;
+import io.dotkv.kernel.rules.RuleState;
 import io.dotkv.simulation.machine.FaultHooks;
 import io.dotkv.storage.api.Assignment;
 import io.dotkv.storage.api.Confirmation;
@@ -42,8 +42,8 @@ import java.util.function.UnaryOperator;
  * What can be planted while partitions move. {@code MovingPartitionLawTest} shows that each rule of a move is needed.
  */
 public final class MoveFaults {
-/** Above every layout of a run, and under the same rules of partitioning. */
-private static final long NEWEST_PLACEMENT = RuleState.nextGeneration(1) - 1;
+    /** Above every layout of a run, and under the same rules of partitioning. */
+    private static final long NEWEST_PLACEMENT = RuleState.nextGeneration(1) - 1;
 
     private MoveFaults() {}
 
@@ -203,8 +203,8 @@ private static final long NEWEST_PLACEMENT = RuleState.nextGeneration(1) - 1;
             }
         }.on(
                         Requests.Read.class,
-                        request ->
-                                storage.call(new Requests.Read(NEWEST_PLACEMENT, request.key(), request.deadlineNanos())))
+                        request -> storage.call(
+                                new Requests.Read(NEWEST_PLACEMENT, request.key(), request.deadlineNanos())))
                 .on(
                         Requests.Apply.class,
                         request -> storage.call(new Requests.Apply(

@@ -41,7 +41,8 @@ public final class RuleClients implements CheckedClients {
     }
 
     public static PartitionRule anyRule(RandomSource random) {
-        return PartitionRule.values()[random.nextInt(PartitionRule.values().length)];
+        List<PartitionRule> rules = List.of(PartitionRule.values());
+        return rules.get(random.nextInt(rules.size()));
     }
 
     @Override
