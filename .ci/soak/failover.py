@@ -49,6 +49,7 @@ class Cluster:
     def __init__(self, folder: Path, first_port: int, size: int = 3, options: str = "") -> None:
         self.folder = folder
         self.options = options
+        self.founders = size
         self.nodes = list(range(size))
         self.listen, self.relays, self.redis = ([first_port + size * kind + n for n in self.nodes] for kind in range(3))
         self.processes: dict[int, subprocess.Popen[bytes]] = {}
@@ -63,12 +64,15 @@ class Cluster:
                 self.open_relay(node)
             self.start_node(node)
 
+    def options_of(self, node: int) -> str:
+        return self.options
+
     def start_node(self, node: int) -> None:
         seeds = ",".join(f"127.0.0.1:{port}" for port in self.relays)
         options = (
             f"--name n{node} --listen 127.0.0.1:{self.listen[node]} --advertise 127.0.0.1:{self.relays[node]} "
-            f"--redis 127.0.0.1:{self.redis[node]} --seeds {seeds} --expect {len(self.nodes)} --partitions 16 "
-            f"{self.options}"
+            f"--redis 127.0.0.1:{self.redis[node]} --seeds {seeds} --expect {self.founders} --partitions 16 "
+            f"{self.options_of(node)}"
         )
         command = [str(ROOT / "bin/dotkv"), "node", *options.split(), "--data", str(self.folder / f"n{node}")]
         variables = os.environ | {"DOTKV_JAVA_OPTS": (ROOT / "system-tests/node.options").read_text().strip()}

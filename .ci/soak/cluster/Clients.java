@@ -39,8 +39,8 @@ public final class Clients {
         expectTwo(client.keys("{Jedis}:*").size());
         client.evalsha(client.scriptLoad("return 1"), 1, "Jedis");
         return () -> {
-            client.set("Jedis", "1");
-            client.get("Jedis");
+            client.set("{steady}Jedis", "1");
+            client.get("{steady}Jedis");
         };
     }
 
@@ -49,11 +49,12 @@ public final class Clients {
         commands.mset(Map.of(name + ":a", "1", name + ":b", "1"));
         expectTwo(commands.keys(name + ":*").size());
         expectTwo(ScanIterator.scan(commands, ScanArgs.Builder.matches(name + ":*")).stream()
+                .distinct()
                 .count());
         commands.scriptLoad("return 1");
         return () -> {
-            commands.set(name, "1");
-            commands.get(name);
+            commands.set("{steady}" + name, "1");
+            commands.get("{steady}" + name);
         };
     }
 
@@ -68,11 +69,12 @@ public final class Clients {
         lock.unlock();
         expectTwo(client.getKeys()
                 .getKeysStream(KeysScanOptions.defaults().pattern("Redisson:*"))
+                .distinct()
                 .count());
-        var number = client.getAtomicLong("Redisson");
+        var number = client.getAtomicLong("{steady}Redisson");
         return () -> {
             number.set(1);
-            client.getBucket("absent").get();
+            client.getBucket("{steady}absent").get();
         };
     }
 

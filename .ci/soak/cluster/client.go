@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log"
 	"os"
+	"sync/atomic"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -22,16 +23,22 @@ func run(name string, options *redis.ClusterOptions) {
 	client := redis.NewClusterClient(options)
 
 	written := client.MSet(ctx, name+":a", 1, name+":b", 1)
-	keys := client.Keys(ctx, name+":*")
+	var keys atomic.Int64
+	listed := client.ForEachMaster(ctx, func(ctx context.Context, primary *redis.Client) error {
+		found, err := primary.Keys(ctx, name+":*").Result()
+		keys.Add(int64(len(found)))
+		return err
+	})
 	loaded := client.ScriptLoad(ctx, "return 1")
-	err := errors.Join(written.Err(), keys.Err(), loaded.Err(), client.DBSize(ctx).Err(),
+	err := errors.Join(written.Err(), listed, loaded.Err(), client.DBSize(ctx).Err(),
 		client.EvalSha(ctx, loaded.Val(), []string{name}).Err(), client.SPublish(ctx, name, "hello").Err())
-	if err != nil || len(keys.Val()) != 2 {
-		log.Fatal(keys, err)
+	if err != nil || keys.Load() != 2 {
+		log.Fatal(keys.Load(), err)
 	}
 
+	key := "{steady}" + name
 	for ; ; time.Sleep(200 * time.Millisecond) {
-		if err := errors.Join(client.Set(ctx, name, 1, 0).Err(), client.Get(ctx, name).Err()); err != nil {
+		if err := errors.Join(client.Set(ctx, key, 1, 0).Err(), client.Get(ctx, key).Err()); err != nil {
 			fmt.Printf("%s %q\n", name, err)
 		} else {
 			fmt.Println(name, "ok")

@@ -8,14 +8,14 @@ async function run(name, options) {
   await new Promise((resolve) => client.once("ready", resolve));
 
   await client.multi().set(`${name}:{a}1`, 1).set(`${name}:{a}2`, 1).exec();
-  await client.pipeline().set(`${name}:b`, 1).set(`${name}:c`, 1).exec();
+  await client.pipeline().set(`${name}:{b}1`, 1).set(`${name}:{b}2`, 1).exec();
   const keys = await Promise.all(client.nodes("master").map((node) => node.keys(`${name}:*`)));
   assert.equal(keys.flat().length, 4);
 
   for (;;) {
     try {
-      await client.set(name, "1");
-      await client.get(name);
+      await client.set(`{steady}${name}`, "1");
+      await client.get(`{steady}${name}`);
       console.log(name, "ok");
     } catch (error) {
       console.log(name, error.message);

@@ -8,7 +8,7 @@ client = RedisCluster("127.0.0.1", int(sys.argv[1]), decode_responses=True)
 
 keys = [f"py:{number}" for number in range(10)]
 client.mset_nonatomic(dict.fromkeys(keys, 1))
-assert sorted(client.scan_iter("py:*")) == keys
+assert set(client.scan_iter("py:*")) == set(keys)
 assert client.evalsha(client.script_load("return redis.call('GET', KEYS[1])"), 1, keys[0]) == "1"
 client.xadd("stream", {"field": 1})
 assert client.xread({"stream": 0})
@@ -21,8 +21,8 @@ listener.close()
 
 while True:
     try:
-        client.set("redis-py", 1)
-        client.get("redis-py")
+        client.set("{steady}redis-py", 1)
+        client.get("{steady}redis-py")
         print("redis-py ok", flush=True)
     except (RedisError, RedisClusterException) as error:
         print("redis-py", error, flush=True)
