@@ -18,6 +18,7 @@ service: {type: NodePort, annotations: {team: shop}}
 redis:
   enabled: true
   cluster: true
+  shards: true
   strictDatabase: 15
   caches: [{database: 0, maxmemory: 512mb, policy: allkeys-lru}]
 metrics: {podMonitor: {enabled: true, labels: {release: prometheus}}}

@@ -99,6 +99,8 @@ redis:
   enabled: false
   # Answers as a Redis cluster, for clients in cluster mode.
   cluster: false
+  # Also serves port 6380, which sends clients in cluster mode to the home of each slot.
+  shards: false
   # The number of the database with the strict keys: 1 to 15, or none. Empty leaves it as it is, at first 1.
   strictDatabase: ""
   # Databases that evict keys, such as [{database: 2, maxmemory: 512mb, policy: allkeys-lru}]. Taking one off the list

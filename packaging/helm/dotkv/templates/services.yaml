@@ -23,4 +23,7 @@ spec:
     - {name: grpc, port: 3001, targetPort: grpc, appProtocol: tcp}
     {{- if (.Values.redis).enabled }}
     - {name: redis, port: 6379, targetPort: redis, appProtocol: tcp}
+    {{- if .Values.redis.shards }}
+    - {name: redis-shards, port: 6380, targetPort: redis-shards, appProtocol: tcp}
+    {{- end }}
     {{- end }}

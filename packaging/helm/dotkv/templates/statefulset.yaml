@@ -95,6 +95,9 @@ spec:
             {{- end }}
             {{- if (.Values.redis).enabled }}
             - --redis=*:6379
+            {{- if .Values.redis.shards }}
+            - --redis-shards=*:6380
+            {{- end }}
             {{- if .Values.redis.cluster }}
             - --redis-cluster
             {{- end }}
@@ -135,6 +138,10 @@ spec:
             # Sentinel clients are told the name of the pod, because its certificate does not have its IP address.
             - name: DOTKV_REDIS_ADVERTISE
               value: $(POD_NAME).{{ include "dotkv.domain" . }}:6379
+            {{- if .Values.redis.shards }}
+            - name: DOTKV_REDIS_SHARDS_ADVERTISE
+              value: $(POD_NAME).{{ include "dotkv.domain" . }}:6380
+            {{- end }}
             {{- end }}
             {{- end }}
             {{- with ((.Values.resources).requests).cpu }}
@@ -156,6 +163,9 @@ spec:
             - {name: grpc, containerPort: 3001}
             {{- if (.Values.redis).enabled }}
             - {name: redis, containerPort: 6379}
+            {{- if .Values.redis.shards }}
+            - {name: redis-shards, containerPort: 6380}
+            {{- end }}
             {{- end }}
             {{- if .Values.metrics.enabled }}
             - {name: metrics, containerPort: 9401}

@@ -83,6 +83,7 @@ final class RedisAccessTest {
                         "--data=" + folder.resolve("data"),
                         "--listen=127.0.0.1:0",
                         "--redis=127.0.0.1:0",
+                        "--redis-shards=127.0.0.1:0",
                         "--audit-writes=cart:",
                         "--engine=memory",
                         "--partitions=16"),
@@ -118,12 +119,15 @@ final class RedisAccessTest {
     }
 
     private RespClient connect(TestIssuer... own) throws IOException {
+        return connectTo(node.redisPort(), own);
+    }
+
+    private RespClient connectTo(int port, TestIssuer... own) throws IOException {
         SslContextBuilder tls =
                 SslContextBuilder.forClient().sslProvider(SslProvider.JDK).trustManager(root.certificate());
         List.of(own).forEach(issued -> tls.keyManager(issued.key().getPrivate(), issued.certificate()));
         SSLContext context = ((JdkSslContext) tls.build()).context();
-        return new RespClient(
-                context.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), node.redisPort()));
+        return new RespClient(context.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), port));
     }
 
     private void awaitAudit(String file, String text) throws Exception {
@@ -431,6 +435,16 @@ final class RedisAccessTest {
                     }))
                     .send(new ToHome.Run(1, System.nanoTime() + GuardedNode.PATIENCE.toNanos(), program));
             return outcome.get(1, TimeUnit.MINUTES);
+        }
+    }
+
+    @Test
+    void theShardPortHasTheSameTlsAndUsers() throws IOException {
+        try (RespClient client = connectTo(node.shardPort())) {
+            assertThat(client.text("CLUSTER", "SLOTS")).startsWith("-NOAUTH");
+            assertThat(client.text("AUTH", newUser("sharded"))).isEqualTo("OK");
+            assertThat(client.call("GET", "cart:sharded")).isNull();
+            assertThat(client.text("GET", "other")).startsWith("-NOPERM");
         }
     }
 }

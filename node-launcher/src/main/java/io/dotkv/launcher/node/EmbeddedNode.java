@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
@@ -43,7 +44,10 @@ public final class EmbeddedNode implements AutoCloseable {
         }
         if (!isStarted) {
             throw new IOException("node " + settings.name() + " cannot listen on " + settings.listen()
-                    + settings.redis().map(redis -> " or " + redis.listen()).orElse(""));
+                    + settings.redis().stream()
+                            .flatMap(redis -> redis.addresses().values().stream())
+                            .map(address -> " or " + address)
+                            .collect(Collectors.joining()));
         }
         return new EmbeddedNode(node);
     }
@@ -68,6 +72,11 @@ public final class EmbeddedNode implements AutoCloseable {
     /** The port of {@code --redis}; 0 if there is none. */
     public int redisPort() {
         return node.redisPort();
+    }
+
+    /** The port of {@code --redis-shards}; 0 if there is none. */
+    public int shardPort() {
+        return node.shardPort();
     }
 
     /** Whether it coordinates writes, all its replicas vote, and it knows that these members are alive. */

@@ -180,7 +180,9 @@ final class Node {
     /** Checks the ports before anything is made or opened, so that a wrong port leaves no data folder behind. */
     private static boolean canListen(NodeSettings settings) {
         return canListen(settings, "--listen", settings.listen())
-                && settings.redis().stream().allMatch(redis -> canListen(settings, "--redis", redis.listen()));
+                && settings.redis().stream()
+                        .flatMap(redis -> redis.addresses().entrySet().stream())
+                        .allMatch(each -> canListen(settings, each.getKey(), each.getValue()));
     }
 
     private static boolean canListen(NodeSettings settings, String option, HostPort address) {
@@ -268,9 +270,22 @@ final class Node {
     private boolean start(RedisServices port) {
         try {
             port.start();
-            return true;
         } catch (IOException e) {
             sayCannotListen(settings, "--redis", port.address(), e);
+            return false;
+        }
+        return settings.redis()
+                .flatMap(NodeSettings.RedisChoice::shards)
+                .map(second -> startShard(port, second))
+                .orElse(true);
+    }
+
+    private boolean startShard(RedisServices port, ShardOptions.ShardAddresses second) {
+        try {
+            port.startShard(second);
+            return true;
+        } catch (IOException e) {
+            sayCannotListen(settings, "--redis-shards", second.listen(), e);
             return false;
         }
     }
@@ -282,6 +297,10 @@ final class Node {
     /** The Redis port, once it has started; 0 if there is none. */
     int redisPort() {
         return redis.map(RedisServices::port).orElse(0);
+    }
+
+    int shardPort() {
+        return redis.map(RedisServices::shardPort).orElse(0);
     }
 
     /** The gRPC port, once the node has started. */

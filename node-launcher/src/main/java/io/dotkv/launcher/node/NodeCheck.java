@@ -54,7 +54,7 @@ final class NodeCheck {
         Map<String, HostPort> addresses = new LinkedHashMap<>();
         addresses.put("--listen", settings.listen());
         settings.metrics().listen().ifPresent(metrics -> addresses.put("--metrics", metrics));
-        settings.redis().ifPresent(redis -> addresses.put("--redis", redis.listen()));
+        settings.redis().ifPresent(redis -> addresses.putAll(redis.addresses()));
         List<String> before = new ArrayList<>();
         addresses.forEach((option, address) -> {
             checkHost(option, address);

@@ -226,7 +226,16 @@ record NodeSettings(
             boolean isClusterMode,
             OptionalInt strictDatabase,
             DeclaredCaches caches,
-            LocalSentinel.Options sentinel) {
+            LocalSentinel.Options sentinel,
+            Optional<ShardOptions.ShardAddresses> shards) {
+
+        /** Where the Redis ports listen, by their options. */
+        SortedMap<String, HostPort> addresses() {
+            SortedMap<String, HostPort> all = new TreeMap<>();
+            all.put("--redis", listen);
+            shards.ifPresent(second -> all.put("--redis-shards", second.listen()));
+            return all;
+        }
 
         private void addSharedTo(Map<String, String> shared) {
             strictDatabase.ifPresent(number -> shared.put("redis-strict-database", KeyspaceSettings.shown(number)));

@@ -123,6 +123,9 @@ final class RedisOptions {
     @Mixin
     private CacheOptions caches = new CacheOptions();
 
+    @Mixin
+    private ShardOptions shards = new ShardOptions();
+
     private OptionalInt strictDatabase() {
         if (strictDatabase == null) {
             return OptionalInt.empty();
@@ -143,6 +146,7 @@ final class RedisOptions {
 
     /** The settings that the options make, or a usage error. */
     Optional<NodeSettings.RedisChoice> settings(boolean runsReplication, SecurityOptions security) {
+        Optional<ShardOptions.ShardAddresses> second = shards.settings(listen, security);
         if (listen == null) {
             return Optional.empty();
         }
@@ -157,6 +161,7 @@ final class RedisOptions {
                 isClusterMode,
                 strict,
                 caches.caches(strict.orElse(KeyspaceSettings.DEFAULT.strictDatabase())),
-                sentinel()));
+                sentinel(),
+                second));
     }
 }

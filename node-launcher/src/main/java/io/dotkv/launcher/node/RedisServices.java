@@ -4,7 +4,9 @@ import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.net.HostPort;
 import io.dotkv.redis.blocking.UnconfirmedPops;
 import io.dotkv.redis.blocking.WaitingLines;
+import io.dotkv.redis.cluster.SlotSet;
 import io.dotkv.redis.connection.CacheParameters;
+import io.dotkv.redis.connection.ClusterEnabled;
 import io.dotkv.redis.connection.ClusterModeCommand;
 import io.dotkv.redis.connection.ConnectionCommands;
 import io.dotkv.redis.connection.LocalSentinel;
@@ -34,6 +36,8 @@ import io.dotkv.redis.script.SessionLibraryLoader;
 import io.dotkv.redis.session.CommandTable;
 import io.dotkv.redis.session.ConfigParameter;
 import io.dotkv.redis.session.Sessions;
+import io.dotkv.redis.shard.LocalShard;
+import io.dotkv.redis.shard.ShardPorts;
 import io.dotkv.replication.api.ClientApi;
 import io.dotkv.replication.api.CommandHome;
 import io.dotkv.replication.local.LocalClientApi;
@@ -48,6 +52,7 @@ import io.dotkv.telemetry.metrics.NodeMetrics;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -68,11 +73,13 @@ final class RedisServices {
     private final NodeServer server;
     private final RedisPort port;
     private final LocalSentinel sentinel;
+    private final LocalShard shard;
     private final SettingsRegister register;
     private final ProgramHost host;
     private final @Nullable UnconfirmedPops unconfirmed;
     private final RunningScripts scripts = new RunningScripts();
     private volatile @Nullable SidePort listening;
+    private volatile @Nullable SidePort shardListening;
 
     RedisServices(NodeSettings settings, Ports ports, Layers layers, NodeServer server) {
         this.settings = settings;
@@ -143,13 +150,22 @@ final class RedisServices {
 
         this.sentinel = new LocalSentinel(layers.bus(), port, facts, choice.sentinel(), ports.watches());
         ConnectionCommands.addTo(commands, port, facts, parameters(facts, events), observation, sentinel);
-        if (choice.isClusterMode()) {
-            sessions.redirection(new ClusterModeCommand(sentinel, facts));
-        }
+        sessions.redirection(new ClusterModeCommand(sentinel, facts));
+        this.shard = new LocalShard(shardPorts(ports, home, sentinel), layers.bus());
         var _ = layers.members().watch(view -> {
             observation.follow(view);
             sentinel.follow(view);
         });
+    }
+
+    private ShardPorts shardPorts(Ports ports, CommandHome home, LocalSentinel local) {
+        return new ShardPorts(
+                settings.name(),
+                ports.clock(),
+                ports.watches(),
+                () -> SlotSet.copyOf(home.ownSlots(choice.level(), 0)),
+                home::responds,
+                local::canServe);
     }
 
     private ForwardingPorts forwardingPorts(Layers layers, Ports ports, ForwardedScripts lua) {
@@ -204,7 +220,7 @@ final class RedisServices {
                 ConfigParameter.fixed("appendfsync", !isDurable ? "no" : isSynced ? "always" : "everysec"),
                 ConfigParameter.fixed("save", ""),
                 ConfigParameter.fixed("databases", DatabaseKeys.COUNT),
-                ConfigParameter.fixed("cluster-enabled", choice.isClusterMode() ? "yes" : "no"),
+                new ClusterEnabled(facts),
                 ConfigParameter.fixed("maxclients", facts.maxConnections()),
                 new CacheParameters(register).size(),
                 new CacheParameters(register).policy(),
@@ -245,6 +261,24 @@ final class RedisServices {
                 new HostPort(address().host(), port()));
     }
 
+    /** Opens the shard port, after {@link #start}. */
+    void startShard(ShardOptions.ShardAddresses second) throws IOException {
+        HostPort address = second.listen();
+        shardListening = server.listen(address.socketAddress(), port.asShard(shard));
+        String host = (address.isWildcard() ? settings.advertise() : address).host();
+        shard.start(new HostPort(host, shardPort()), second.advertised());
+        LOG.info(
+                "node {} is a shard for Redis clients on {}",
+                settings.name(),
+                new HostPort(address.host(), shardPort()));
+    }
+
+    /** The number of the shard port; 0 unless it has started. */
+    int shardPort() {
+        SidePort open = shardListening;
+        return open == null ? 0 : open.port();
+    }
+
     /** The number of the Redis port; 0 until the port has started. */
     int port() {
         SidePort open = listening;
@@ -257,7 +291,9 @@ final class RedisServices {
         if (open == null) {
             return;
         }
+        shard.stop();
         sentinel.stop();
+        Optional.ofNullable(shardListening).ifPresent(SidePort::close);
         open.close();
         try {
             CompletableFuture.allOf(port.finish(), host.finish()).get(FINISH_MILLIS, TimeUnit.MILLISECONDS);

@@ -162,6 +162,11 @@ public final class Bus implements AutoCloseable {
         return service.nearNamesIn(Space.REDIS_ADDRESS);
     }
 
+    /** By the name of each node of the region that listens here, its {@linkplain Topic#shardOffer offer}. */
+    public Map<String, Optional<Bytes>> shardOffers() {
+        return service.nearNamesIn(Space.SHARD_OFFER);
+    }
+
     /** The {@linkplain Topic#masterName names of the master} that the other nodes of the region know. */
     public List<Bytes> masterNames() {
         return service.nearSessions()

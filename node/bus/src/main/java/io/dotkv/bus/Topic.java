@@ -25,6 +25,11 @@ public record Topic(Space space, Bytes name) {
         return new Topic(Space.MASTER_NAME, Bytes.utf8(name));
     }
 
+    /** A node announces its shard port and its hash slots by subscribing to this topic. */
+    public static Topic shardOffer(Bytes encoded) {
+        return new Topic(Space.SHARD_OFFER, encoded);
+    }
+
     /** Whether the topic is a key, for which blocked clients wait. */
     boolean isKey() {
         return space == Space.ORDINARY_KEY || space == Space.STRICT_KEY;

@@ -20,7 +20,7 @@ final class TopicTable<V> {
 
     /** The part that has the topics of a space, among others. */
     Map<Topic, V> of(Space space) {
-        if (space == Space.REDIS_ADDRESS || space == Space.MASTER_NAME) {
+        if (space == Space.REDIS_ADDRESS || space == Space.MASTER_NAME || space == Space.SHARD_OFFER) {
             return ofSentinels;
         }
         return space == Space.PATTERN ? patterns : names;

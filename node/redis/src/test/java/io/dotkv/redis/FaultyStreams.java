@@ -8,6 +8,7 @@ import io.dotkv.redis.forward.ToHome;
 import io.dotkv.replication.api.CommandHome;
 import io.dotkv.replication.api.Consistency;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -118,6 +119,11 @@ public final class FaultyStreams implements ProgramStreams, CommandHome {
     @Override
     public Optional<NodeId> hostOf(Consistency level, int database, List<Bytes> keys) {
         return current(level);
+    }
+
+    @Override
+    public BitSet ownSlots(Consistency level, int database) {
+        return home.ownSlots(level, database);
     }
 
     @Override

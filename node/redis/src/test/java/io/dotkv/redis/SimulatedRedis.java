@@ -179,6 +179,10 @@ public final class SimulatedRedis implements AutoCloseable {
         isIntruded = chosen;
     }
 
+    public SimulatedTime time() {
+        return time;
+    }
+
     /** Lets virtual time pass. */
     public void pass(Duration duration) {
         time.runFor(duration.toNanos());

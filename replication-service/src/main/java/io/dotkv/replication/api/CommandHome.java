@@ -2,6 +2,7 @@ package io.dotkv.replication.api;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeId;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 
@@ -31,6 +32,12 @@ public interface CommandHome {
 
     /** The member that should run a script or transaction with these keys. Empty if none is better than this one. */
     Optional<NodeId> hostOf(Consistency level, int database, List<Bytes> keys);
+
+    /**
+     * The hash slots of a database all of whose keys have this node as their home. While this is called at least once a
+     * second, the node follows the homes of its partitions even without commands.
+     */
+    BitSet ownSlots(Consistency level, int database);
 
     /** Whether the storage of a member is reachable from this node, and is not silent. */
     boolean responds(NodeId member);

@@ -9,6 +9,8 @@ import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.PartitionRule;
+import io.dotkv.kernel.RedisSlots;
 import io.dotkv.replication.api.CommandHome;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.HomeCensus;
@@ -20,6 +22,8 @@ import io.dotkv.replication.epoch.Homes;
 import io.dotkv.replication.region.DatabaseRouter;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
+import io.dotkv.storage.api.Partitioning;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -130,6 +134,40 @@ public final class LocalHome implements CommandHome, HomeReports {
         }
         ReplicaClient known = under.isGuest() ? null : homes.known(under, partitionOf(keys, under));
         return Optional.ofNullable(known != null ? known : firstThatResponds(order));
+    }
+
+    @Override
+    public BitSet ownSlots(Consistency level, int database) {
+        BitSet own = new BitSet();
+        Topology under = topology.get();
+        if (under == null || router.farTopologyOf(database) != null) {
+            return own;
+        }
+        Partitioning partitioning = under.partitioning();
+        PartitionRule rule = partitioning.rules().of(database);
+        if (rule == PartitionRule.SLOT) {
+            int width = Math.max(1, RedisSlots.COUNT / partitioning.partitions());
+            for (int slot = 0; slot < RedisSlots.COUNT; slot += width) {
+                own.set(slot, slot + width, isHomeOf(under, partitioning.partitionOfSlot(slot), level));
+            }
+        } else if (rule == PartitionRule.DATABASE || !under.homeOrder(level).isEmpty()) {
+            own.set(0, RedisSlots.COUNT, isHomeOf(under, partitioning.partitionOfDatabase(database), level));
+        }
+        return own;
+    }
+
+    private boolean isHomeOf(Topology under, PartitionId partition, Consistency level) {
+        List<ReplicaClient> order = under.ranked(partition, level);
+        if (order.stream().noneMatch(ReplicaClient::isOwn)) {
+            return false;
+        }
+        ReplicaClient known = null;
+        if (Homes.areFenced(under, partition, level)) {
+            homes.follow(under, partition);
+            known = homes.known(under, partition);
+        }
+        ReplicaClient home = known != null ? known : firstThatResponds(order);
+        return home != null && home.isOwn();
     }
 
     @Override

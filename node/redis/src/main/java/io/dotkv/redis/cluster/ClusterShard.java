@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The nodes as one client in cluster mode sees them: a primary with all slots, and replicas. A command that the client
- * sends to all primaries, such as {@code SCAN}, so runs once.
+ * A primary with its slots and its replicas, as a client in cluster mode sees them. The first Redis port shows one
+ * shard with all slots. A command that the client sends to all primaries, such as {@code SCAN}, so runs once.
  *
  * <p>Nodes that have failed are left out, because Lettuce keeps its commands for a node as long as that is listed. The
  * answering node is always listed, so that a client never forgets the one node that it has reached. Nodes that share
@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  *
  * @param members the primary, and then the replicas
  */
-public record ClusterShard(List<ListedNode> members) {
+public record ClusterShard(List<ListedNode> members, SlotSet slots) {
 
     /** @param isOwn whether this is the answering node */
     public record ListedNode(HostPort address, boolean isOwn, boolean isFailed) {
@@ -47,11 +47,13 @@ public record ClusterShard(List<ListedNode> members) {
     }
 
     private static ClusterShard withPrimary(HostPort primary, List<HostPort> serving, HostPort own) {
-        return new ClusterShard(Stream.of(List.of(primary), serving, List.of(own))
-                .flatMap(List::stream)
-                .distinct()
-                .map(address -> new ListedNode(address, address.equals(own), !serving.contains(address)))
-                .toList());
+        return new ClusterShard(
+                Stream.of(List.of(primary), serving, List.of(own))
+                        .flatMap(List::stream)
+                        .distinct()
+                        .map(address -> new ListedNode(address, address.equals(own), !serving.contains(address)))
+                        .toList(),
+                SlotSet.ALL);
     }
 
     /** The 40 hexadecimal digits that name the node with this address. */

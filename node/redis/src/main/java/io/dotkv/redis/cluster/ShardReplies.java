@@ -1,42 +1,67 @@
 package io.dotkv.redis.cluster;
-import io.dotkv.kernel.RedisSlots;
 
 import io.dotkv.commands.Reply;
+import io.dotkv.kernel.RedisSlots;
 import io.dotkv.net.HostPort;
 import io.dotkv.redis.cluster.ClusterShard.ListedNode;
 import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A shard in the formats of a Redis cluster.
+ * Shards in the formats of a Redis cluster.
  *
  * @param shown gives the address under which the client reaches a node
  */
-public record ShardReplies(ClusterShard shard, UnaryOperator<HostPort> shown) {
+public record ShardReplies(List<ClusterShard> listed, UnaryOperator<HostPort> shown) {
     /** The replication offset of every node. Lettuce takes a replica with the offset 0 for one that has no data yet. */
     public static final int OFFSET = 1;
 
-    private static final int LAST_SLOT = RedisSlots.COUNT - 1;
+    public ShardReplies(ClusterShard only, UnaryOperator<HostPort> shown) {
+        this(List.of(only), shown);
+    }
 
     /** {@code CLUSTER SLOTS}. */
     public Reply slots() {
-        Stream<Reply> nodes = shard.members().stream().map(member -> {
-            HostPort address = shown.apply(member.address());
-            return array(Reply.text(address.host()), Reply.of(address.port()), Reply.text(member.id()), map());
-        });
-        return array(Reply.array(Stream.concat(Stream.of(Reply.of(0), Reply.of(LAST_SLOT)), nodes)
-                .toList()));
+        SortedMap<Integer, Reply> runs = new TreeMap<>();
+        for (ClusterShard shard : listed) {
+            List<Reply> nodes = shard.members().stream().map(this::entryOf).toList();
+            for (SlotSet.SlotRun run : shard.slots().runs()) {
+                runs.put(
+                        run.first(),
+                        Reply.array(Stream.concat(endsOf(run), nodes.stream()).toList()));
+            }
+        }
+        return Reply.array(List.copyOf(runs.values()));
+    }
+
+    private Reply entryOf(ListedNode member) {
+        HostPort address = shown.apply(member.address());
+        return array(Reply.text(address.host()), Reply.of(address.port()), Reply.text(member.id()), map());
+    }
+
+    private static Stream<Reply> endsOf(SlotSet.SlotRun run) {
+        return Stream.of(Reply.of(run.first()), Reply.of(run.last()));
     }
 
     /** {@code CLUSTER SHARDS}. */
     public Reply shards() {
-        Reply nodes = Reply.array(shard.members().stream().map(this::fieldsOf).toList());
-        return array(map(new Field("slots", array(Reply.of(0), Reply.of(LAST_SLOT))), new Field("nodes", nodes)));
+        return Reply.array(listed.stream().map(this::fieldsOf).toList());
     }
 
-    private Reply fieldsOf(ListedNode member) {
+    private Reply fieldsOf(ClusterShard shard) {
+        List<Reply> slots =
+                shard.slots().runs().stream().flatMap(ShardReplies::endsOf).toList();
+        List<Reply> nodes =
+                shard.members().stream().map(member -> fieldsOf(shard, member)).toList();
+        return map(new Field("slots", Reply.array(slots)), new Field("nodes", Reply.array(nodes)));
+    }
+
+    private Reply fieldsOf(ClusterShard shard, ListedNode member) {
         HostPort address = shown.apply(member.address());
         return map(
                 new Field("id", Reply.text(member.id())),
@@ -50,22 +75,27 @@ public record ShardReplies(ClusterShard shard, UnaryOperator<HostPort> shown) {
 
     /** {@code CLUSTER NODES}. */
     public Reply nodes() {
-        return Reply.text(shard.members().stream().map(this::lineOf).collect(Collectors.joining("\n", "", "\n")));
+        return Reply.text(listed.stream().flatMap(this::linesOf).collect(Collectors.joining("\n", "", "\n")));
     }
 
     /** {@code CLUSTER REPLICAS}. */
     public Reply replicasOf(String id) {
-        if (!shard.primary().id().equals(id)) {
-            boolean isKnown =
-                    shard.replicas().stream().anyMatch(member -> member.id().equals(id));
-            return new Reply.Failed(isKnown ? "ERR The specified node is not a master" : "ERR Unknown node");
+        for (ClusterShard shard : listed) {
+            if (shard.primary().id().equals(id)) {
+                return Reply.array(linesOf(shard).skip(1).map(Reply::text).toList());
+            } else if (shard.replicas().stream().anyMatch(member -> member.id().equals(id))) {
+                return new Reply.Failed("ERR The specified node is not a master");
+            }
         }
-        return Reply.array(
-                shard.replicas().stream().map(this::lineOf).map(Reply::text).toList());
+        return new Reply.Failed("ERR Unknown node");
+    }
+
+    private Stream<String> linesOf(ClusterShard shard) {
+        return shard.members().stream().map(member -> lineOf(shard, member));
     }
 
     /** There is no port of a cluster bus, and there are no pings and no epochs. Their fields are 0. */
-    private String lineOf(ListedNode member) {
+    private String lineOf(ClusterShard shard, ListedNode member) {
         boolean isPrimary = member.equals(shard.primary());
         String flags = (member.isOwn() ? "myself," : "")
                 + (isPrimary ? "master" : "slave")
@@ -73,21 +103,34 @@ public record ShardReplies(ClusterShard shard, UnaryOperator<HostPort> shown) {
         String line = String.join(
                 " ",
                 member.id(),
-                endpointOf(member) + "@0",
+                endpointOf(shown.apply(member.address())) + "@0",
                 flags,
                 isPrimary ? "-" : shard.primary().id(),
                 "0 0 0 connected");
-        return isPrimary ? line + " 0-" + LAST_SLOT : line;
+        return isPrimary ? line + " " + shard.slots() : line;
     }
 
-    /** The error that sends the command for a key to the primary. */
-    public Reply moved(byte[] key) {
-        return new Reply.Failed("MOVED " + RedisSlots.of(key) + " " + endpointOf(shard.primary()));
+    /** The address of the primary, if the answering node is listed as a replica. */
+    public Optional<HostPort> ownPrimary() {
+        return listed.stream()
+                .filter(shard -> shard.replicas().stream().anyMatch(ListedNode::isOwn))
+                .findFirst()
+                .map(shard -> shown.apply(shard.primary().address()));
+    }
+
+    /** The error that sends the command for a key to the primary of its slot. */
+    public Reply.Failed moved(byte[] key) {
+        int slot = RedisSlots.of(key);
+        ClusterShard owner = listed.stream()
+                .filter(shard -> shard.slots().has(slot))
+                .findFirst()
+                .orElseThrow();
+        return new Reply.Failed(
+                "MOVED " + slot + " " + endpointOf(shown.apply(owner.primary().address())));
     }
 
     /** Redis writes an IPv6 address without brackets. */
-    private String endpointOf(ListedNode member) {
-        HostPort address = shown.apply(member.address());
+    private static String endpointOf(HostPort address) {
         return address.host() + ":" + address.port();
     }
 

@@ -1,6 +1,6 @@
 /**
- * What clients in cluster mode are told. A {@link io.dotkv.redis.cluster.ClusterShard} shows the nodes of a region as
- * one primary with all {@link io.dotkv.redis.cluster.RedisSlots}, and its replicas. Slots place no data in DotKV.
+ * What clients in cluster mode are told. A {@link io.dotkv.redis.cluster.ClusterShard} is a primary with a
+ * {@link io.dotkv.redis.cluster.SlotSet} and replicas, and {@link io.dotkv.redis.cluster.ShardReplies} has the formats.
  */
 @NullMarked
 package io.dotkv.redis.cluster;

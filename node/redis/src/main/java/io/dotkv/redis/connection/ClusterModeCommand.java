@@ -1,9 +1,9 @@
 package io.dotkv.redis.connection;
-import io.dotkv.kernel.RedisSlots;
 
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.RedisSlots;
 import io.dotkv.net.HostPort;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.cluster.ClusterShard;
@@ -13,14 +13,15 @@ import io.dotkv.redis.port.ClientConnection;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.Redirection;
 import io.dotkv.redis.session.Session;
+import io.dotkv.redis.shard.ShardClient;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * {@code CLUSTER} and {@code MOVED} of a node in cluster mode, in which the node presents itself to clients as a member
  * of a Redis Cluster. A client is shown one <i>primary</i> with all slots, and the other nodes as its replicas. The
- * {@link LocalSentinel} tells which nodes of this region serve Redis clients at present, the <i>candidates</i>. Any
- * thread.
+ * {@link LocalSentinel} tells which nodes of this region serve Redis clients at present, the <i>candidates</i>. On
+ * the shard port, the {@link ShardClient} names the nodes instead. Any thread.
  */
 public record ClusterModeCommand(LocalSentinel sentinel, NodeFacts node) implements Redirection {
 
@@ -41,7 +42,10 @@ public record ClusterModeCommand(LocalSentinel sentinel, NodeFacts node) impleme
                 "MYID",
                 0,
                 0,
-                (_, _) -> Reply.text(ClusterShard.idOf(sentinel.answer().own())));
+                (client, _) -> Reply.text(ClusterShard.idOf(
+                        client.session().share() instanceof ShardClient shard
+                                ? shard.own()
+                                : sentinel.answer().own())));
         all.add(
                 "KEYSLOT <key>",
                 1,
@@ -52,12 +56,18 @@ public record ClusterModeCommand(LocalSentinel sentinel, NodeFacts node) impleme
 
     /**
      * If this node cannot serve and a command with keys has changed nothing, replaces the error by {@code MOVED}. After
-     * {@code TRYAGAIN}, cluster clients would stay at this node.
+     * {@code TRYAGAIN}, cluster clients would stay at this node. The shard port names only homes that respond, so it
+     * replies {@code CLUSTERDOWN}, after which clients ask for the nodes again.
      */
     @Override
     public Reply insteadOf(Session session, CommandSpec command, Request request, Reply.Failed error) {
         if (!Reply.hasCause(error, Reply.Cause.NOT_APPLIED)
                 || !(session.connection() instanceof ClientConnection client)) {
+            return error;
+        }
+        if (session.share() instanceof ShardClient shard) {
+            return shard.isServing() ? error : new Reply.Failed(error.text().replaceFirst("^TRYAGAIN", "CLUSTERDOWN"));
+        } else if (!node.isClusterMode()) {
             return error;
         }
         Answer answer = sentinel.answer();
@@ -76,15 +86,9 @@ public record ClusterModeCommand(LocalSentinel sentinel, NodeFacts node) impleme
      * Other clients are always told {@code master}, since those without cluster mode refuse to write to a replica.
      */
     Optional<HostPort> primaryFor(ClientConnection client) {
-        if (!node.isClusterMode() || !client.profile().library().startsWith("SE.Redis")) {
-            return Optional.empty();
-        }
-        Answer answer = sentinel.ask(List.of());
-        return answer.candidates().isEmpty()
-                ? Optional.empty()
-                : Optional.of(replies(client, answer).shard().primary())
-                        .filter(primary -> !primary.isOwn())
-                        .map(primary -> answer.addressFor(client.localAddress(), primary.address()));
+        return node.isClusterFor(client.session()) && client.profile().library().startsWith("SE.Redis")
+                ? knownTo(client).flatMap(ShardReplies::ownPrimary)
+                : Optional.empty();
     }
 
     /**
@@ -92,9 +96,16 @@ public record ClusterModeCommand(LocalSentinel sentinel, NodeFacts node) impleme
      * empty list of nodes as true.
      */
     private ShardReplies replies(ClientConnection client) {
+        return knownTo(client)
+                .orElseThrow(() -> new CommandException("CLUSTERDOWN This node knows of no node that serves."));
+    }
+
+    private Optional<ShardReplies> knownTo(ClientConnection client) {
+        if (client.session().share() instanceof ShardClient shard) {
+            return shard.replies();
+        }
         Answer answer = sentinel.ask(List.of());
-        CommandException.unless(!answer.candidates().isEmpty(), "CLUSTERDOWN This node knows of no node that serves.");
-        return replies(client, answer);
+        return answer.candidates().isEmpty() ? Optional.empty() : Optional.of(replies(client, answer));
     }
 
     private ShardReplies replies(ClientConnection client, Answer answer) {
@@ -106,22 +117,27 @@ public record ClusterModeCommand(LocalSentinel sentinel, NodeFacts node) impleme
     }
 
     private Reply info(ClientConnection client) {
-        Answer answer = sentinel.ask(List.of());
-        int known = answer.candidates().isEmpty()
-                ? 1
-                : replies(client, answer).shard().members().size();
-        int served = answer.isServing() ? RedisSlots.COUNT : 0;
+        List<ClusterShard> shards = knownTo(client).map(ShardReplies::listed).orElse(List.of());
+        return client.session().share() instanceof ShardClient shard
+                ? info(shards, shard.isServing(), "dotkv_passed_on:" + shard.passedOn() + "\r\n")
+                : info(shards, sentinel.answer().isServing(), "");
+    }
+
+    private static Reply info(List<ClusterShard> shards, boolean isServing, String furtherLines) {
+        int known = Math.max(
+                1, shards.stream().mapToInt(shard -> shard.members().size()).sum());
+        int served = isServing ? RedisSlots.COUNT : 0;
         return Reply.text(String.join(
                 "\r\n",
-                "cluster_state:" + (answer.isServing() ? "ok" : "fail"),
+                "cluster_state:" + (isServing ? "ok" : "fail"),
                 "cluster_slots_assigned:" + RedisSlots.COUNT,
                 "cluster_slots_ok:" + served,
                 "cluster_slots_pfail:0",
                 "cluster_slots_fail:" + (RedisSlots.COUNT - served),
                 "cluster_known_nodes:" + known,
-                "cluster_size:1",
+                "cluster_size:" + Math.max(1, shards.size()),
                 "cluster_current_epoch:0",
                 "cluster_my_epoch:0",
-                ""));
+                furtherLines));
     }
 }

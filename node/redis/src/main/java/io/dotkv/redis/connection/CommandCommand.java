@@ -25,14 +25,14 @@ final class CommandCommand implements Handler.Local {
     private static final int MAX_NAMES = 1024;
 
     private final CommandTable table;
-    private final boolean isClusterMode;
+    private final Predicate<Session> isClusterMode;
     private final Subcommands subcommands = new Subcommands("command");
 
-    CommandCommand(CommandTable table, boolean isClusterMode) {
+    CommandCommand(CommandTable table, Predicate<Session> isClusterMode) {
         this.table = table;
         this.isClusterMode = isClusterMode;
         subcommands.addForSession("COUNT", 0, 0, (_, _) -> Reply.of(table.all().size()));
-        subcommands.addForSession("INFO [<name> ...]", 0, MAX_NAMES, (_, names) -> info(names));
+        subcommands.addForSession("INFO [<name> ...]", 0, MAX_NAMES, (session, names) -> info(session, names));
         subcommands.addForSession("DOCS [<name> ...]", 0, MAX_NAMES, (_, names) -> docs(names));
         subcommands.addForSession(
                 "LIST [FILTERBY (PATTERN <pattern>|ACLCAT <category>|MODULE <name>)]", 0, 3, (_, words) -> list(words));
@@ -42,15 +42,19 @@ final class CommandCommand implements Handler.Local {
     @Override
     public CompletionStage<Reply> run(Session session, Request request) {
         return request.words().size() == 1
-                ? CompletableFuture.completedFuture(info(List.of()))
+                ? CompletableFuture.completedFuture(info(session, List.of()))
                 : subcommands.run(session, request);
     }
 
-    private Reply info(List<Bytes> names) {
+    private Reply info(Session session, List<Bytes> names) {
         return Reply.array(
                 names.isEmpty()
-                        ? table.all().stream().map(this::describe).toList()
-                        : names.stream().map(name -> describe(table.find(name))).toList());
+                        ? table.all().stream()
+                                .map(command -> describe(session, command))
+                                .toList()
+                        : names.stream()
+                                .map(name -> describe(session, table.find(name)))
+                                .toList());
     }
 
     private Reply docs(List<Bytes> names) {
@@ -61,13 +65,13 @@ final class CommandCommand implements Handler.Local {
                                 : names.stream().map(Argument::option));
     }
 
-    private Reply describe(@Nullable CommandSpec command) {
+    private Reply describe(Session session, @Nullable CommandSpec command) {
         if (command == null) {
             return Reply.NIL;
         }
         KeyPositions keys = command.keys();
         List<Reply> flags =
-                flagsOf(command).stream().<Reply>map(Reply.Status::new).toList();
+                flagsOf(session, command).stream().<Reply>map(Reply.Status::new).toList();
         Reply none = new Reply.Items(Reply.Shape.SET, List.of());
         return Reply.array(List.of(
                 Reply.text(command.name()),
@@ -82,14 +86,15 @@ final class CommandCommand implements Handler.Local {
                 none));
     }
 
-    private List<String> flagsOf(CommandSpec command) {
+    private List<String> flagsOf(Session session, CommandSpec command) {
         List<String> flags = new ArrayList<>();
         command.flags().forEach(flag -> nameOf(flag).ifPresent(flags::add));
         if (command.keys().areMovable()) {
             flags.add("movablekeys");
         }
         // By this flag, redis-py finds the slot of a command that has a channel and no key.
-        if (isClusterMode && CommandDocs.get().categoriesOf(command).anyMatch("pubsub"::equals)) {
+        if (isClusterMode.test(session)
+                && CommandDocs.get().categoriesOf(command).anyMatch("pubsub"::equals)) {
             flags.add("pubsub");
         }
         return flags;

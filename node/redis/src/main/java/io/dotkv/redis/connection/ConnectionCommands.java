@@ -75,7 +75,7 @@ public final class ConnectionCommands {
                                 "client", -2, new ClientCommand(port).subcommands(observation, sentinel), NO_SCRIPT),
                         CommandSpec.local("sentinel", -2, sentinel.subcommands(), NO_SCRIPT),
                         immediate("role", 1, (session, _) -> sentinel.role(clientOf(session)), NO_SCRIPT),
-                        CommandSpec.local("command", -1, new CommandCommand(table, node.isClusterMode())),
+                        CommandSpec.local("command", -1, new CommandCommand(table, node::isClusterFor)),
                         // CONFIG runs even while a script causes BUSY errors, so an admin can raise their threshold.
                         CommandSpec.local("config", -2, config, NO_SCRIPT, WHILE_BUSY),
                         CommandSpec.local(
@@ -93,11 +93,16 @@ public final class ConnectionCommands {
                                 NO_SCRIPT,
                                 NO_MULTI))
                 .forEach(table::add);
+        Subcommands ofCluster = cluster.subcommands();
+        table.add(CommandSpec.local(
+                "cluster",
+                -2,
+                (session, request) -> node.isClusterFor(session)
+                        ? ofCluster.run(session, request)
+                        : CompletableFuture.completedFuture(noCluster(request)),
+                NO_SCRIPT));
         if (node.isClusterMode()) {
-            table.add(CommandSpec.local("cluster", -2, cluster.subcommands(), NO_SCRIPT));
             table.add(immediate("asking", 1, (_, _) -> Reply.OK));
-        } else {
-            table.add(immediate("cluster", -2, (_, request) -> noCluster(request), NO_SCRIPT));
         }
         addSimpleOnes(table, node);
         new DiskCommands(node.disk(), node.isServing()).addTo(table);
@@ -122,15 +127,15 @@ public final class ConnectionCommands {
                                 new Handler.TwoWays(
                                         (_, _) -> time(Instant.now()),
                                         (_, _, keyspace) -> time(keyspace.time(Instant.now())))),
-                        immediate("readonly", 1, (_, _) -> Reply.OK),
-                        immediate("readwrite", 1, (_, _) -> Reply.OK),
+                        immediate("readonly", 1, (session, _) -> readAtReplicas(session, true)),
+                        immediate("readwrite", 1, (session, _) -> readAtReplicas(session, false)),
                         immediate("replicaof", 3, (_, request) -> replicaOf(request), NO_SCRIPT),
                         immediate("slaveof", 3, (_, request) -> replicaOf(request), NO_SCRIPT),
                         immediate("auth", -2, ConnectionCommands::auth, NO_AUTH, WHILE_BUSY, NO_SCRIPT, NO_MULTI),
                         immediate(
                                 "hello",
                                 -1,
-                                (session, request) -> hello(session, request, node.mode()),
+                                (session, request) -> hello(session, request, node.mode(session)),
                                 NO_AUTH,
                                 WHILE_BUSY,
                                 NO_SCRIPT,
@@ -188,6 +193,11 @@ public final class ConnectionCommands {
     private static Reply noCluster(Request request) {
         boolean isProbe = PROBES.contains(Argument.option(request.words().get(1)));
         return new Reply.Failed(isProbe ? NO_CLUSTER : Alternatives.appendedTo(NO_CLUSTER, "cluster"));
+    }
+
+    private static Reply readAtReplicas(Session session, boolean isOn) {
+        session.readsAtReplicas(isOn);
+        return Reply.OK;
     }
 
     private static Reply quit(Session session) {

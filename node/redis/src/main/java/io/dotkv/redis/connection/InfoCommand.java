@@ -15,6 +15,7 @@ import io.dotkv.redis.script.ScriptMemory;
 import io.dotkv.redis.session.ConfigParameter;
 import io.dotkv.redis.session.Handler;
 import io.dotkv.redis.session.Session;
+import io.dotkv.redis.shard.ShardClient;
 import io.dotkv.redis.tracking.TrackingTable;
 import io.dotkv.redis.transaction.TransactionCommands;
 import io.dotkv.replication.api.Access;
@@ -140,7 +141,11 @@ final class InfoCommand implements Handler.Local {
         sections.put("Commandstats", counters::commandStats);
         sections.put("Errorstats", counters::errorStats);
         sections.put("Latencystats", counters::latencyStats);
-        sections.put("Cluster", () -> List.of("cluster_enabled:" + (node.isClusterMode() ? 1 : 0)));
+        sections.put(
+                "Cluster",
+                () -> session.share() instanceof ShardClient
+                        ? List.of("cluster_enabled:1", "dotkv_shard_port:1")
+                        : List.of("cluster_enabled:" + (node.isClusterMode() ? 1 : 0)));
         sections.put("Keyspace", () -> keyspace(session, sizes));
         return sections;
     }
@@ -179,7 +184,7 @@ final class InfoCommand implements Handler.Local {
         lines.addAll(List.of(
                 "connected_slaves:0",
                 "master_failover_state:no-failover",
-                "master_repl_offset:" + (node.isClusterMode() ? ShardReplies.OFFSET : 0),
+                "master_repl_offset:" + (node.isClusterFor(session) ? ShardReplies.OFFSET : 0),
                 "repl_backlog_active:0",
                 "dotkv_home:" + node.peers().home().get().map(NodeId::name).orElse("")));
         List<RegionLag> lags = node.lags().get();
@@ -209,7 +214,7 @@ final class InfoCommand implements Handler.Local {
         String mode = session.connection() instanceof ClientConnection client
                         && client.profile().isOfSentinel()
                 ? "sentinel"
-                : node.mode();
+                : node.mode(session);
         Duration uptime = Duration.ofNanos(System.nanoTime() - startedNanos);
         return List.of(
                 "redis_version:" + NodeFacts.REDIS_VERSION,
@@ -223,7 +228,10 @@ final class InfoCommand implements Handler.Local {
                 "arch_bits:64",
                 "process_id:" + ProcessHandle.current().pid(),
                 "run_id:" + runId,
-                "tcp_port:" + node.port().getAsInt(),
+                "tcp_port:"
+                        + (session.share() instanceof ShardClient shard
+                                ? shard.own().port()
+                                : node.port().getAsInt()),
                 "server_time_usec:" + ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()),
                 "uptime_in_seconds:" + uptime.toSeconds(),
                 "uptime_in_days:" + uptime.toDays(),

@@ -153,11 +153,15 @@ public final class LocalSentinel {
         }
     }
 
-    private void look() {
-        boolean canServe = isOpen
+    /** Whether this node is ready for commands, and reaches enough members for them. */
+    public synchronized boolean canServe() {
+        return isOpen
                 && node.isServing().getAsBoolean()
                 && !order.lacksMajority(node.peers().responds());
-        Optional<HostPort> offered = canServe ? Optional.of(own) : Optional.empty();
+    }
+
+    private void look() {
+        Optional<HostPort> offered = canServe() ? Optional.of(own) : Optional.empty();
         names.hear(bus.masterNames().stream().map(Subcommands::text).toList());
         announce(Stream.concat(
                         offered.stream().map(address -> Topic.redisAddress(address.toString())),

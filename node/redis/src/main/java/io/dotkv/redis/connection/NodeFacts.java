@@ -3,6 +3,8 @@ package io.dotkv.redis.connection;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.redis.pubsub.SubscriptionCounts;
 import io.dotkv.redis.script.ScriptMemory;
+import io.dotkv.redis.session.Session;
+import io.dotkv.redis.shard.ShardClient;
 import io.dotkv.replication.api.RegionLag;
 import io.dotkv.storage.api.DatabaseSize;
 import java.time.Instant;
@@ -42,9 +44,14 @@ public record NodeFacts(
     /** The version of Redis whose commands and replies are meant. Libraries choose their commands by it. */
     static final String REDIS_VERSION = "7.2.4";
 
+    /** The shard port is always in cluster mode. */
+    boolean isClusterFor(Session session) {
+        return isClusterMode || session.share() instanceof ShardClient;
+    }
+
     /** The mode in {@code HELLO} and {@code INFO}. */
-    String mode() {
-        return isClusterMode ? "cluster" : "standalone";
+    String mode(Session session) {
+        return isClusterFor(session) ? "cluster" : "standalone";
     }
 
     /** When a write of this node reaches its disk. */

@@ -13,6 +13,7 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.redis.Request;
+import io.dotkv.redis.cluster.SlotSet;
 import io.dotkv.redis.keys.KeyListing.KeyPage;
 import io.dotkv.redis.session.CommandTable;
 import io.dotkv.redis.session.Session;
@@ -34,6 +35,9 @@ import java.util.function.Predicate;
  * same prefix has stopped, and then from the start. One {@code SCAN} searches a limited number of keys, and returns the
  * same cursor without keys if the search has to go on. If the key was deleted, the scan begins again. So keys can be
  * listed twice, but none is missed.
+ *
+ * <p>A scan of the shard port keeps the slots with which it has begun. They are part of its bookmarks, and of the hash.
+ * A node without the bookmark goes on with all slots, from the start unless another node tells the key.
  */
 final class CursorScan {
 
@@ -49,15 +53,21 @@ final class CursorScan {
         SEARCHING_ALL
     }
 
-    private record Bookmark(State state, Bytes after) {}
+    private record Bookmark(State state, Bytes after, SlotSet slots) {
+        Bookmark(State state, Bytes after) {
+            this(state, after, SlotSet.ALL);
+        }
+    }
 
     private record Asked(KeyListing listing, long cursor, int count, Predicate<KeyListing.Listed> filter) {}
 
     private final Cache<Cursor, Bookmark> bookmarks = CacheBuilder.newBuilder()
             .concurrencyLevel(1)
             .maximumWeight(BOOKMARK_BYTES)
-            .weigher((Cursor cursor, Bookmark bookmark) ->
-                    256 + cursor.prefix().length() + bookmark.after().length())
+            .weigher((Cursor cursor, Bookmark bookmark) -> 256
+                    + cursor.prefix().length()
+                    + bookmark.after().length()
+                    + (bookmark.slots().isAll() ? 0 : SlotSet.BYTES))
             .build();
 
     private final PeerBookmarks peers;
@@ -67,10 +77,11 @@ final class CursorScan {
     }
 
     void addTo(CommandTable table) {
-        peers.answerWith(this::keyOf);
+        peers.answerWith(cursor -> found(cursor).map(Bookmark::after));
         table.add(KeyspaceCommands.reading("scan", -2, (session, request) -> {
             Asked asked = read(session, request);
-            return asked.cursor() == 0 ? list(asked, Bytes.EMPTY) : resume(asked);
+            SlotSet slots = session.share().scan();
+            return asked.cursor() == 0 ? list(asked, Bytes.EMPTY, slots) : resume(asked);
         }));
     }
 
@@ -110,19 +121,17 @@ final class CursorScan {
         return kinds;
     }
 
-    private Optional<Bytes> keyOf(Cursor cursor) {
-        return Optional.ofNullable(bookmarks.getIfPresent(cursor))
-                .filter(bookmark -> bookmark.state() == State.FOUND)
-                .map(Bookmark::after);
+    private Optional<Bookmark> found(Cursor cursor) {
+        return Optional.ofNullable(bookmarks.getIfPresent(cursor)).filter(bookmark -> bookmark.state() == State.FOUND);
     }
 
     private CompletionStage<Reply> resume(Asked asked) {
         Cursor cursor = cursor(asked, asked.cursor());
-        return keyOf(cursor)
-                .map(key -> list(asked, key))
+        return found(cursor)
+                .map(at -> list(asked, at.after(), at.slots()))
                 .orElseGet(() -> peers.find(cursor)
                         .thenComposeAsync(
-                                told -> told.isPresent() ? list(asked, told.get()) : search(asked),
+                                told -> told.isPresent() ? list(asked, told.get(), SlotSet.ALL) : search(asked),
                                 asked.listing().session().scheduler()::execute));
     }
 
@@ -137,7 +146,7 @@ final class CursorScan {
 
     private CompletionStage<Reply> resume(Asked asked, Bookmark at, int pagesLeft) {
         if (at.state() == State.FOUND) {
-            return list(asked, at.after());
+            return list(asked, at.after(), at.slots());
         } else if (pagesLeft == 0) {
             bookmarks.put(cursor(asked, asked.cursor()), at);
             return CompletableFuture.completedFuture(reply(asked.cursor(), List.of()));
@@ -158,13 +167,13 @@ final class CursorScan {
                 : new Bookmark(at.state(), page.keys().getLast().key());
     }
 
-    private CompletionStage<Reply> list(Asked asked, Bytes after) {
-        return asked.listing().page(after, asked.count()).thenApply(page -> {
+    private CompletionStage<Reply> list(Asked asked, Bytes after, SlotSet slots) {
+        return asked.listing().withSlots(slots).page(after, asked.count()).thenApply(page -> {
             long next = 0;
             if (!page.isLast()) {
                 Bytes last = page.keys().getLast().key();
-                next = numberOf(last);
-                bookmarks.put(cursor(asked, next), new Bookmark(State.FOUND, last));
+                next = numberOf(slots.isAll() ? last : last.concat(Bytes.wrap(slots.toBytes())));
+                bookmarks.put(cursor(asked, next), new Bookmark(State.FOUND, last, slots));
                 bookmarks.put(cursor(asked, LAST_STOP), new Bookmark(State.SEARCHING_REST, last));
             }
             return reply(next, page.matching(asked.filter()));

@@ -9,6 +9,7 @@ import io.dotkv.kernel.collections.Range;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.types.DataType;
 import io.dotkv.kernel.types.ElementLeaves;
+import io.dotkv.redis.cluster.SlotSet;
 import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.database.KeyNames;
 import io.dotkv.redis.database.Requester;
@@ -28,6 +29,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -37,8 +39,10 @@ import java.util.function.Predicate;
  * The keys of a database that begin with a prefix, in an order that is the same on every node: by their bytes in an
  * available database, and by their groups in the strict one. A <i>group</i> is all keys with the same hash tag, or one
  * key without a tag.
+ *
+ * @param slots the keys of other slots are listed like those that Redis commands cannot see
  */
-record KeyListing(Session session, int database, Bytes prefix) {
+record KeyListing(Session session, int database, Bytes prefix, SlotSet slots) {
 
     static final int MAX_PAGE_KEYS = 1_000;
 
@@ -71,7 +75,11 @@ record KeyListing(Session session, int database, Bytes prefix) {
     }
 
     static KeyListing all(Session session, int database) {
-        return new KeyListing(session, database, Bytes.EMPTY);
+        return new KeyListing(session, database, Bytes.EMPTY, session.share().covered());
+    }
+
+    KeyListing withSlots(SlotSet others) {
+        return new KeyListing(session, database, prefix, others);
     }
 
     /** Lists the keys that begin with the literal prefix of a pattern. They include all keys that match the pattern. */
@@ -83,11 +91,18 @@ record KeyListing(Session session, int database, Bytes prefix) {
             literal.put(glob[glob[at] == '\\' && at + 1 < glob.length ? ++at : at]);
         }
         return new KeyListing(
-                session, session.database(), Bytes.wrap(Arrays.copyOf(literal.array(), literal.position())));
+                session,
+                session.database(),
+                Bytes.wrap(Arrays.copyOf(literal.array(), literal.position())),
+                session.share().covered());
     }
 
     /** Passes all pages to the reader, one after the other. */
     CompletionStage<Void> forEach(Function<KeyPage, CompletionStage<?>> reader) {
+        return readWhile(page -> reader.apply(page).thenApply(_ -> true));
+    }
+
+    private CompletionStage<Void> readWhile(Function<KeyPage, CompletionStage<Boolean>> reader) {
         Clock clock = session.databases().clock();
         long startNanos = clock.monotonicNanos();
         Bytes[] after = {Bytes.EMPTY};
@@ -96,7 +111,7 @@ record KeyListing(Session session, int database, Bytes prefix) {
                     clock.monotonicNanos() - startNanos < MAX_NANOS,
                     "ERR there are too many keys for one command: use SCAN");
             after[0] = page.isLast() ? Bytes.EMPTY : page.keys().getLast().key();
-            return reader.apply(page).thenApply(_ -> !page.isLast());
+            return reader.apply(page).thenApply(goesOn -> goesOn && !page.isLast());
         }));
     }
 
@@ -114,7 +129,24 @@ record KeyListing(Session session, int database, Bytes prefix) {
                     return (session.caller().isStrict(database) ? reading.strict() : reading.ordinary(database))
                             .thenApply(_ -> reading.keys.isEmpty() && !reading.token.isEmpty());
                 })
-                .thenApply(_ -> new KeyPage(reading.keys, reading.token.isEmpty()));
+                .thenApply(_ -> new KeyPage(
+                        reading.keys.stream().map(this::hiddenIfForeign).toList(), reading.token.isEmpty()));
+    }
+
+    private Listed hiddenIfForeign(Listed listed) {
+        return slots.hasKey(listed.key()) ? listed : new Listed(listed.key(), Set.of());
+    }
+
+    /** The first page. A listing of some slots goes on until a page has one of their keys, or is the last. */
+    CompletionStage<KeyPage> firstWithNames(Runnable eachPage) {
+        KeyPage[] last = {new KeyPage(List.of(), true)};
+        return readWhile(page -> {
+                    eachPage.run();
+                    last[0] = page;
+                    return CompletableFuture.completedFuture(
+                            !slots.isAll() && page.names().isEmpty());
+                })
+                .thenApply(_ -> last[0]);
     }
 
     /**

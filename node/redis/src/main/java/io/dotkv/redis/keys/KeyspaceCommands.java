@@ -51,7 +51,7 @@ final class KeyspaceCommands {
     static void addTo(CommandTable table) {
         table.add(listing("keys", 2, KeyspaceCommands::keys));
         table.add(listing("dbsize", 1, (session, _, eachPage) -> size(session, eachPage)));
-        table.add(reading("randomkey", 1, (session, _) -> randomKey(session)));
+        table.add(listing("randomkey", 1, (session, _, eachPage) -> randomKey(session, eachPage)));
         table.add(flushing("flushdb", session -> List.of(session.database())), StepEvents.NONE);
         table.add(flushing("flushall", session -> session.databases().numbers()), StepEvents.NONE);
     }
@@ -130,10 +130,10 @@ final class KeyspaceCommands {
      * Picks a random key. If there is more than one page of keys, it picks from a second page, which begins at a random
      * place near a key of the first. The choice is then not uniform.
      */
-    private static CompletionStage<Reply> randomKey(Session session) {
+    private static CompletionStage<Reply> randomKey(Session session, Runnable eachPage) {
         RandomSource random = session.caller().random();
         KeyListing all = KeyListing.all(session, session.database());
-        return all.page(Bytes.EMPTY, KeyListing.MAX_PAGE_KEYS).thenCompose(first -> {
+        return all.firstWithNames(eachPage).thenCompose(first -> {
             Bytes near = pick(first.names(), random);
             if (near == null || first.isLast()) {
                 return CompletableFuture.completedFuture(Reply.of(near));

@@ -1,6 +1,7 @@
 package io.dotkv.redis.port;
 
 import io.dotkv.commands.Reply;
+import io.dotkv.net.HostPort;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.port.PortStatistics.Cut;
@@ -11,6 +12,7 @@ import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.Queueing;
 import io.dotkv.redis.session.ReplyChannel;
 import io.dotkv.redis.session.Session;
+import io.dotkv.redis.shard.LocalShard;
 import io.dotkv.server.connection.OpenConnection;
 import io.dotkv.tls.DeniedException;
 import io.netty.buffer.ByteBuf;
@@ -55,6 +57,7 @@ public final class ClientConnection extends ChannelDuplexHandler implements Repl
     private final RedisPort port;
     private final OpenConnection connection;
     private final long id;
+    private final @Nullable LocalShard shard;
     private final long openedNanos = System.nanoTime();
     private final ClientProfile profile = new ClientProfile();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -86,7 +89,9 @@ public final class ClientConnection extends ChannelDuplexHandler implements Repl
         CLOSED
     }
 
-    ClientConnection(RedisPort port, OpenConnection connection, long id) {
+    /** @param shard null for a connection of the first port */
+    ClientConnection(RedisPort port, OpenConnection connection, long id, @Nullable LocalShard shard) {
+        this.shard = shard;
         this.port = port;
         this.connection = connection;
         this.id = id;
@@ -99,6 +104,9 @@ public final class ClientConnection extends ChannelDuplexHandler implements Repl
         encoder = new ReplyEncoder(replies);
         flow = new FlowControl(added.channel(), port.room().requests(), replies, this::stalled);
         session = port.sessions().open(this, new LoopScheduler(added.channel().eventLoop()), null);
+        if (shard != null) {
+            session.share(shard.connect(HostPort.parse(localAddress()).host()));
+        }
         login = new ClientLogin(port, connection, session, () -> cut(Cut.CREDENTIALS));
         lastWords = login.byConnection().orElse(null);
         port.add(added.channel().eventLoop(), this);

@@ -2,6 +2,7 @@ package io.dotkv.redis.port;
 
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.redis.session.Sessions;
+import io.dotkv.redis.shard.LocalShard;
 import io.dotkv.replication.api.ClientApi;
 import io.dotkv.security.NodeSecurity;
 import io.dotkv.server.connection.OpenConnection;
@@ -52,7 +53,12 @@ public final class RedisPort implements SidePort.Protocol {
 
     @Override
     public ChannelHandler serve(OpenConnection connection) {
-        return new ClientConnection(this, connection, ids.incrementAndGet());
+        return new ClientConnection(this, connection, ids.incrementAndGet(), null);
+    }
+
+    /** The protocol of the shard port. Its connections share the logins, limits and figures of this one. */
+    public SidePort.Protocol asShard(LocalShard shard) {
+        return connection -> new ClientConnection(this, connection, ids.incrementAndGet(), shard);
     }
 
     public PortStatistics statistics() {

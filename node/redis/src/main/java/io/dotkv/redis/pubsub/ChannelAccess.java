@@ -3,12 +3,14 @@ package io.dotkv.redis.pubsub;
 import com.google.common.collect.Iterables;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
+import io.dotkv.redis.cluster.SlotSet;
 import io.dotkv.redis.database.Databases;
 import io.dotkv.replication.api.Access;
 import io.dotkv.replication.api.Access.Role;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** A channel is checked like a key of the same name. A notification is checked like the key that it tells of. */
 final class ChannelAccess {
@@ -35,17 +37,32 @@ final class ChannelAccess {
     }
 
     static Access toReceive(Databases databases, Bytes channel, Bytes payload) {
+        NotifiedKey key = keyOf(channel, payload);
+        return key == null
+                ? Role.READ.on(channel)
+                : Role.READ.on(key.database == databases.strictNumber() ? 0 : key.database, key.name);
+    }
+
+    /** False for a notification about a key of another slot. */
+    static boolean isWithin(SlotSet slots, Bytes channel, Bytes payload) {
+        NotifiedKey key = slots.isAll() ? null : keyOf(channel, payload);
+        return key == null || slots.hasKey(key.name);
+    }
+
+    private record NotifiedKey(int database, Bytes name) {}
+
+    /** Null if the message is no notification. */
+    private static @Nullable NotifiedKey keyOf(Bytes channel, Bytes payload) {
         int database = databaseOf(channel, KEYEVENTS);
-        Bytes key = payload;
-        if (database < 0) {
-            database = databaseOf(channel, KEYSPACES);
-            if (database < 0) {
-                return Role.READ.on(channel);
-            }
-            key = Bytes.wrap(
-                    Arrays.copyOfRange(channel.array(), KEYSPACES.get(database).length(), channel.length()));
+        if (database >= 0) {
+            return new NotifiedKey(database, payload);
         }
-        return Role.READ.on(database == databases.strictNumber() ? 0 : database, key);
+        database = databaseOf(channel, KEYSPACES);
+        if (database < 0) {
+            return null;
+        }
+        int from = KEYSPACES.get(database).length();
+        return new NotifiedKey(database, Bytes.wrap(Arrays.copyOfRange(channel.array(), from, channel.length())));
     }
 
     /** Negative if the channel has none of the prefixes. */

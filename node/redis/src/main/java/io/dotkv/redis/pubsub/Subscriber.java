@@ -157,6 +157,7 @@ final class Subscriber {
     /** Checks the user's roles again, because they may have changed since the subscription began. */
     private void receive(Delivery message) {
         if (of(message.flavor()).containsKey(message.subscribed())
+                && ChannelAccess.isWithin(session.share().covered(), message.channel(), message.payload())
                 && session.isAuthenticated()
                 && session.context()
                         .caller()

@@ -149,7 +149,8 @@ final class Dispatcher {
             return RequestRules.unknown(request);
         }
         Reply.Failed refusal = RequestRules.refusal(session, command, request);
-        return refusal != null ? refusal : node.busy().refusal(session, command, request);
+        refusal = refusal != null ? refusal : node.busy().refusal(session, command, request);
+        return refusal != null ? refusal : session.share().admit(session, command, request);
     }
 
     /** False if the first request is no valid command on one key. */
@@ -161,6 +162,10 @@ final class Dispatcher {
             CommandSpec spec = node.commands().find(request.words().getFirst());
             Command command = spec == null ? null : commandOf(spec, request);
             if (spec == null || command == null || !Database.hasRoom(commands.size(), bytes)) {
+                break;
+            }
+            // The first request has been admitted already.
+            if (!commands.isEmpty() && session.share().admit(session, spec, request) != null) {
                 break;
             }
             commands.add(command);

@@ -43,6 +43,8 @@ public final class Session {
     private @Nullable Consumer<@Nullable Reply> blocked;
     private @Nullable ReadListener reads;
     private @Nullable CompletableFuture<Boolean> nextRequest;
+    private SlotShare share = SlotShare.WHOLE;
+    private boolean readsAtReplicas;
     private boolean isMonitor;
     private int protocol = 2;
     private boolean isSubscribed;
@@ -149,6 +151,7 @@ public final class Session {
     public void reset() {
         List.copyOf(resets).forEach(Runnable::run);
         queueing = null;
+        readsAtReplicas = false;
         caller.select(0);
         protocol = 2;
     }
@@ -251,6 +254,24 @@ public final class Session {
 
     public void subscribed(boolean hasSubscriptions) {
         isSubscribed = hasSubscriptions;
+    }
+
+    public SlotShare share() {
+        return share;
+    }
+
+    /** Call this before the first request. */
+    public void share(SlotShare ofPort) {
+        share = ofPort;
+    }
+
+    /** Whether the client has sent {@code READONLY}. */
+    public boolean readsAtReplicas() {
+        return readsAtReplicas;
+    }
+
+    public void readsAtReplicas(boolean isOn) {
+        readsAtReplicas = isOn;
     }
 
     public boolean isMonitor() {

@@ -55,6 +55,9 @@ public final class Primaries {
             if (info.contains("_mode:sentinel")) {
                 throw refusal(first + " is a Sentinel. Name its master, as in redis+sentinel://HOST:PORT/mymaster");
             }
+            if (info.contains("dotkv_shard_port:1")) {
+                throw refusal(first + " is a port of --redis-shards, which lists only some keys. Name that of --redis");
+            }
             // Each node of DotKV has all keys, also if it answers as a cluster.
             boolean isCluster = !isDotKv(info) && ClusterMode.isOn(server, info);
             return new Primaries(
