@@ -168,6 +168,12 @@ class Clients:
         in_background(read)
         return process
 
+    def add(self, folder: Path, command: str, names: list[str], seconds: float) -> None:
+        """Starts one more program, and waits until its clients write."""
+        self.written |= {name: [] for name in names}
+        self.processes.append(self.start(folder, command.split()))
+        wait_until(lambda: all(self.written[name] for name in names), seconds)
+
     def first_write(self, name: str, after: float) -> float | None:
         return next((at for at in self.written[name] if at > after), None)
 
