@@ -96,7 +96,8 @@ final class PrecheckTest {
                             "--redis-strict-database 14",
                             "--redis-maxmemory-policy 0=allkeys-lfu,1=allkeys-lfu,15=allkeys-lfu",
                             "--redis-maxmemory 0=172mb,1=427mb,15=427mb",
-                            "--max-value-bytes 2097152");
+                            "--max-value-bytes 2097152",
+                            "--partition-by 0=slot,1=slot,15=slot");
             precheck(6, "redis://:hunter22@127.0.0.1:" + server.port());
             precheck(2, "redis:/:hunter2@127.0.0.1");
         }
@@ -110,6 +111,33 @@ final class PrecheckTest {
         assertThat(precheck(0, folder).out()).contains("after the snapshot were not checked");
         Path cut = Files.write(folder.resolve("cut.rdb"), Arrays.copyOf(whole, 100));
         assertThat(precheck(6, cut).err()).contains("is cut");
+    }
+
+    @Test
+    void eachDatabaseGetsTheRuleThatItsKeysAndTheCommandsSuggest() throws IOException {
+        try (ValkeyServer server = ValkeyServer.start(folder);
+                RespClient valkey = server.client()) {
+            valkey.call("SET", "page", "x");
+            valkey.call("RPUSH", "bull:{mail}:wait", 1);
+            valkey.call("COPY", "bull:{mail}:wait", "bull:mail:wait", "DB", 2);
+            valkey.call("COPY", "bull:{mail}:wait", "carts", "DB", 3);
+            for (int page = 0; page < 1_000; page++) {
+                valkey.call("COPY", "page", "{\"in\":{\"v\":1},\"page\":" + page + "}", "DB", 4);
+            }
+            valkey.call("SAVE");
+            String url = "redis://127.0.0.1:" + server.port();
+
+            assertThat(precheck(0, url, "-oraw").out())
+                    .isEqualTo(precheck(0, folder.resolve("dump.rdb"), "-oraw").out())
+                    .isEqualTo("--partition-by 0=slot,2=database,3=slot,4=key\n");
+            valkey.call("EVAL", "return 1", 0);
+            assertThat(precheck(0, url).out())
+                    .contains("2=database, because it has a job queue", "0=slot,2=database,3=database,4=key");
+        }
+        Path ofCluster = Files.writeString(folder.resolve("cluster.conf"), "cluster-enabled yes");
+        assertThat(texts(precheck(0, folder.resolve("dump.rdb"), "--config", ofCluster, "-ojson"), "rules"))
+                .hasSize(4)
+                .allMatch(rule -> rule.contains("=slot"));
     }
 
     @Test

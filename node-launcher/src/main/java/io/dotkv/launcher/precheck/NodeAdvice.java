@@ -67,6 +67,21 @@ final class NodeAdvice {
         if (usage.longestValue() > MIB) {
             options.add("--max-value-bytes " + IntMath.ceilingPowerOfTwo((int) usage.longestValue()));
         }
+        adviseOnRules();
+    }
+
+    /** One for each database in use. */
+    List<RuleAdvice> rules() {
+        return databases.stream().map(number -> RuleAdvice.of(number, usage)).toList();
+    }
+
+    /** Each database is named, because the default depends on other options. */
+    private void adviseOnRules() {
+        if (!databases.isEmpty()) {
+            options.add(rules().stream()
+                    .map(RuleAdvice::assignment)
+                    .collect(Collectors.joining(",", "--partition-by ", "")));
+        }
     }
 
     /** Each is a line of a file of options, and can also be typed at a shell. */

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Checks whether a Redis or Valkey can move to DotKV, and prints the options that the nodes need.",
             "It names the commands in use that DotKV lacks and the keys beyond its limits, and says whether database 1 "
-                    + "is in use. It changes nothing, and needs no running node.",
+                    + "is in use. It advises a rule of partitioning for each database. It changes nothing, and needs no running node.",
             "The variables DOTKV_SOURCE_USER and DOTKV_SOURCE_PASSWORD give what the URL leaves out."
         },
         footer = "%n--output raw prints the options, as a file for dotkv node @FILE.",

@@ -1,5 +1,6 @@
 package io.dotkv.launcher.precheck;
 
+import com.google.common.collect.ImmutableMap;
 import io.dotkv.cli.api.Console;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.Json;
@@ -62,6 +63,12 @@ final class PrecheckReport {
         }
         addRows(table, "obstacles", sentences(usage.obstacles));
         addRows(table, "notes", sentences(usage.notes));
+        if (!advice.rules().isEmpty()) {
+            addRows(
+                    table,
+                    "rules",
+                    advice.rules().stream().map(RuleAdvice::sentence).toList());
+        }
         addRows(table, "options", advice.options());
         addRows(table, "settings", advice.settings());
         table.printTo(console.out());
@@ -100,6 +107,19 @@ final class PrecheckReport {
         json.put("notes", json(usage.notes));
         json.put("options", advice.options());
         json.put("settings", advice.settings());
+        if (!advice.rules().isEmpty()) {
+            json.put(
+                    "rules",
+                    advice.rules().stream()
+                            .map(each -> ImmutableMap.of(
+                                    "database",
+                                    each.database(),
+                                    "rule",
+                                    each.rule().toString(),
+                                    "message",
+                                    each.sentence()))
+                            .toList());
+        }
         return json;
     }
 

@@ -1,5 +1,6 @@
 package io.dotkv.launcher.precheck;
 
+import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.transfer.redis.KeySize;
 import java.util.NavigableSet;
@@ -28,6 +29,7 @@ final class RedisUsage {
     final NavigableSet<Integer> selected = new TreeSet<>();
 
     private final SortedMap<Integer, DatabaseUse> databases = new TreeMap<>();
+    private final SortedMap<Integer, KeyPatterns> patterns = new TreeMap<>();
     private long longestValue;
 
     /** The {@code used_memory} of all primaries; 0 if that is not known. */
@@ -35,6 +37,9 @@ final class RedisUsage {
 
     /** Whether the keys were looked at, and not only a configuration. */
     boolean hasSource;
+
+    /** Whether the server has run one of {@link RuleAdvice#PROGRAMS}. */
+    boolean runsPrograms;
 
     /** @param cacheBytes what the keys that can move will count towards {@code maxmemory} */
     record DatabaseUse(long keys, long bytes, long cacheBytes) {
@@ -44,6 +49,9 @@ final class RedisUsage {
     /** Counts and judges a key. */
     synchronized void add(KeySize key) {
         Optional<Kind> moves = KeyRules.judge(key, obstacles, notes);
+        if (moves.isPresent() && key.database() < DatabaseKeys.COUNT) {
+            patternsOf(key.database()).add(key);
+        }
         DatabaseUse before = databases.getOrDefault(key.database(), DatabaseUse.NONE);
         databases.put(
                 key.database(),
@@ -74,5 +82,9 @@ final class RedisUsage {
         SortedSet<Integer> inUse = new TreeSet<>(selected);
         inUse.addAll(databases.keySet());
         return inUse;
+    }
+
+    synchronized KeyPatterns patternsOf(int database) {
+        return patterns.computeIfAbsent(database, _ -> new KeyPatterns());
     }
 }
