@@ -11,7 +11,7 @@ from peers.regions.cluster import PARTITIONS, Client, Cluster, Node, Word, await
 from peers.regions.link import Link
 from peers.regions.load import VALUE_BYTES, Caller, Load, percentile
 
-# A quarter more than the log keeps for each partition and actor.
+# A quarter more than the log keeps for each partition and actor, with --catch-up-writes 0.
 BEYOND_LOG = 16_384 * 5 // 4 * PARTITIONS
 # Every replica pulls from every peer at least once within this time.
 PULL_SECONDS = 13

@@ -174,6 +174,7 @@ class Cluster:
                 "expect": len(self._founders),
                 "data": self._folder / node.name,
                 "partitions": PARTITIONS,
+                "catch-up-writes": 0,
                 "memory-mib": 512,
                 "rebalance-after": "1s",
             }

@@ -198,7 +198,8 @@ public record RunProfile(
                                 : Retention.NONE,
                         // So little that summaries and hot rows are forgotten.
                         4 << 10,
-                        32 << 10),
+                        32 << 10,
+                        0),
                 Duration.ofSeconds(1),
                 1 << 20);
     }

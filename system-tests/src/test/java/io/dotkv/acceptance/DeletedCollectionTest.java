@@ -72,7 +72,11 @@ final class DeletedCollectionTest {
     }
 
     private void start(RunningNode node) {
-        node.startWith("--redis", "127.0.0.1:" + ports.computeIfAbsent(node.name(), _ -> RunningNode.freePort()));
+        node.startWith(
+                "--catch-up-writes",
+                "0",
+                "--redis",
+                "127.0.0.1:" + ports.computeIfAbsent(node.name(), _ -> RunningNode.freePort()));
     }
 
     private void fill() {

@@ -279,7 +279,8 @@ public final class NodeCommand implements Callable<Integer> {
                         compression,
                         acceptCopy,
                         maxSiblings,
-                        retain.retention()),
+                        retain.retention(),
+                        retain.catchUpWrites()),
                 new NodeSettings.RequestLimits(
                         maxValueBytes,
                         Duration.ofMillis(defaultDeadlineMillis),

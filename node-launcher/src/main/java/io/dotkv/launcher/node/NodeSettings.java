@@ -148,6 +148,7 @@ record NodeSettings(
                 .with(usual.replicas()
                         .withKeyLimits(limits)
                         .with(storage.retention())
+                        .withLogBudget(storage.catchUpWrites())
                         .withSummaryBytes(memory.rowSummaryBytes())
                         .withHotRowBytes(memory.hotRowBytes()))
                 .with(usual.shards()
@@ -270,7 +271,8 @@ record NodeSettings(
             EngineSettings.Compression compression,
             boolean acceptsCopy,
             int maxSiblings,
-            Retention retention) {}
+            Retention retention,
+            long catchUpWrites) {}
 
     /**
      * Limits of requests: of the value, and of the time a request gets when its client names none, and at most.

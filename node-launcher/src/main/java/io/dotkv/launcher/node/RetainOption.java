@@ -4,6 +4,7 @@ import io.dotkv.cli.api.DurationConverter;
 import io.dotkv.cli.api.UsageException;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.storage.api.feed.Retention;
+import io.dotkv.storage.replica.ReplicaSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -11,7 +12,7 @@ import java.util.TreeMap;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
-/** Which keys have a history. */
+/** Which keys have a history, and how many recent writes a node remembers. */
 public final class RetainOption {
     @Option(
             names = "--retain",
@@ -27,6 +28,14 @@ public final class RetainOption {
             description = "Keep only about so much of the newest history in each partition, of all prefixes together. "
                     + "Use the same on all nodes. Default: 0, no limit.")
     private int mib;
+
+    @Option(
+            names = "--catch-up-writes",
+            paramLabel = "COUNT",
+            defaultValue = "" + ReplicaSettings.LOG_BUDGET,
+            description = "Remember so many recent writes, of all partitions together, for nodes that are away. "
+                    + "A node that has missed more compares whole partitions. Default: ${DEFAULT-VALUE}.")
+    private long catchUpWrites = ReplicaSettings.LOG_BUDGET;
 
     Retention retention() {
         if (mib < 0 || (mib > 0 && rules.isEmpty())) {
@@ -46,5 +55,12 @@ public final class RetainOption {
             }
         }
         return new Retention(millis, (long) mib << 20);
+    }
+
+    long catchUpWrites() {
+        if (catchUpWrites < 0) {
+            throw new UsageException("--catch-up-writes takes 0 or more");
+        }
+        return catchUpWrites;
     }
 }

@@ -18,6 +18,7 @@ import io.dotkv.replication.api.Evictions;
 import io.dotkv.replication.api.RunCommands;
 import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
+import io.dotkv.storage.api.Partitioning;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -70,6 +71,24 @@ class CacheLimitTest {
     }
 
     @Test
+    void onePartitionCanUseTheWholeLimit() {
+        SimulatedCluster c = cluster("5");
+        Partitioning partitioning = new Partitioning(SimulatedCluster.PARTITIONS);
+        List<String> together = names("a", 2_000)
+                .filter(name -> partitioning
+                                .partitionOf(DatabaseKeys.stored(CACHE, Key.of(name)))
+                                .number()
+                        == 0)
+                .limit(200)
+                .toList();
+
+        fill(c, together.stream().limit(90));
+        assertThat(count(c, together.stream())).isEqualTo(90);
+        fill(c, together.stream().skip(90));
+        assertThat(count(c, together.stream())).isBetween(85L, 100L);
+    }
+
+    @Test
     void sizesThatWereMeasuredUnderAnotherPolicyDoNotCount() {
         SimulatedCluster c = SimulatedCluster.of(3);
         fill(c, "a", 200);
@@ -102,7 +121,11 @@ class CacheLimitTest {
     }
 
     private void fill(SimulatedCluster c, String prefix, int keys) {
-        names(prefix, keys).forEach(name -> {
+        fill(c, names(prefix, keys));
+    }
+
+    private void fill(SimulatedCluster c, Stream<String> names) {
+        names.forEach(name -> {
             assertThat(set(c, name, 1_000, "ex", "900")).isEqualTo(Reply.OK);
             c.pass(10 * MILLI);
         });

@@ -12,6 +12,7 @@ import java.util.SortedMap;
  * @param partitions how many it holds
  * @param peers how far other replicas are behind this storage
  * @param sizes of its replicas; empty unless they were asked for
+ * @param skew can be some seconds old
  */
 public record StorageOverview(
         long keysEstimate,
@@ -19,4 +20,5 @@ public record StorageOverview(
         long freeBytes,
         int partitions,
         List<PeerLag> peers,
-        SortedMap<PartitionId, StorageUse.Partition> sizes) {}
+        SortedMap<PartitionId, StorageUse.Partition> sizes,
+        PartitionSkew skew) {}

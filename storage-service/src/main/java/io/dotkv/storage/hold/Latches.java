@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Latches {
 
-    private static final int MAX_LATCHES = 16_384;
+    private static final int LEAST_LIMIT = 16_384;
     private static final long LEASE_NANOS = TimeUnit.MILLISECONDS.toNanos(Requests.Execute.LATCH_MILLIS);
 
     private static final class Latch {
@@ -56,7 +56,17 @@ public final class Latches {
     private final LinkedHashMap<Key, Latch> held = new LinkedHashMap<>();
     private volatile boolean isAnyHeld;
     private volatile long taken;
+    private volatile long limit = LEAST_LIMIT;
     private final AtomicInteger waiters = new AtomicInteger();
+
+    /** Sets the replica's share of the latches of its storage. */
+    public void share(long latches) {
+        limit = Math.max(LEAST_LIMIT, latches);
+    }
+
+    public synchronized int size() {
+        return held.size();
+    }
 
     /** How many latches were acquired so far. */
     long taken() {
@@ -77,7 +87,7 @@ public final class Latches {
     public synchronized boolean take(Key key, long holder, long nowNanos) {
         Latch latch = held.get(key);
         if (latch == null) {
-            if (held.size() >= MAX_LATCHES) {
+            if (held.size() >= limit) {
                 throw new NotServedException(Refusal.Reason.OVERLOADED, "transactions hold too many keys");
             }
             latch = new Latch(holder, nowNanos);

@@ -88,6 +88,7 @@ public final class LocalStorage implements Storage {
     private final RowReads rowReads;
     private final SnapshotReads snapshotReads;
     private final PeriodicWork periodic;
+    private final SkewEstimate skew = new SkewEstimate();
     private final CopyGate copies;
     private final HintStore hints;
     private final HintCalls hintCalls;
@@ -355,7 +356,7 @@ public final class LocalStorage implements Storage {
 
     public CompletionStage<Outcome<StorageOverview>> overview(boolean withSizes) {
         return byReader(state -> Outcome.done(StorageDescriber.overview(
-                state, engine, withSizes, environment.clock().monotonicNanos())));
+                state, engine, skew, withSizes, environment.clock().monotonicNanos())));
     }
 
     /** Statistics of the queues and refusals. They need no reader thread, so they are available under overload. */

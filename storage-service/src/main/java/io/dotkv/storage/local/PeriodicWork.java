@@ -5,13 +5,14 @@ import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.ports.StoragePorts;
 import io.dotkv.storage.replica.Replica;
+import io.dotkv.storage.replica.SharedBudgets;
 import io.dotkv.storage.shard.EngineHealth;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The periodic work of a storage until it is closed: it checks whether the engine accepts writes and has room, samples
- * the clocks, increases the storage age, and syncs the log if batches are not synced individually.
+ * the clocks, divides the budgets, increases the storage age, and syncs the log if batches are not synced individually.
  */
 final class PeriodicWork {
     private static final Logger LOG = LoggerFactory.getLogger(PeriodicWork.class);
@@ -43,7 +44,7 @@ final class PeriodicWork {
     }
 
     void start(StorageSettings settings, RoomCheck room) {
-        every(EngineHealth.LOOK_NANOS, () -> look(room));
+        every(EngineHealth.LOOK_NANOS, () -> look(room, settings.replicas().logBudget()));
         every(AGE_NANOS, () -> {
             var _ = readers.answer(this::age);
         });
@@ -81,7 +82,7 @@ final class PeriodicWork {
         }
     }
 
-    private void look(RoomCheck room) {
+    private void look(RoomCheck room, long logBudget) {
         long nowNanos = environment.clock().monotonicNanos();
         if (assigned.isReleasing()) {
             var _ = readers.answer(() -> {
@@ -97,6 +98,7 @@ final class PeriodicWork {
         if (state != null) {
             loss.look(state);
             powerLoss.look(state);
+            SharedBudgets.divide(state.held(), logBudget);
             for (Replica replica : state.held()) {
                 replica.maintenance().peers().sample(replica.reading().clock(), nowNanos);
             }

@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Of each partition it knows a key before which there is no row: from the bookmark of the previous page, or from a
  * seek. When the turn of that key comes, it reads the row, and the following ones up to the partition's share of the
- * page. One cursor is open at a time. One thread at a time.
+ * page. A partition that has given more than its share reads as much again, so that one with all keys needs few seeks.
+ * One cursor is open at a time. One thread at a time.
  */
 final class Scanner {
     /** A page has no more bytes than this, but for its first row: two values of the usual largest size. */
@@ -96,6 +97,8 @@ final class Scanner {
                     break;
                 }
                 rows.add(row);
+                source.givenRows++;
+                source.givenBytes += row.sizeBytes();
                 source.after = source.read.remove().key.bytes();
             }
             if (source.next() != null) {
@@ -115,6 +118,8 @@ final class Scanner {
         private final Version version;
         private final Queue<StoredRow> read = new ArrayDeque<>(1);
         private Bytes after = request.after();
+        private int givenRows;
+        private long givenBytes;
 
         /** No unread row is before this key; null if there is none. */
         private @Nullable Key unread;
@@ -148,10 +153,12 @@ final class Scanner {
         /** Reads the row whose turn has come, whatever its size, and small ones behind it. */
         void readMore() {
             Key due = Objects.requireNonNull(unread);
-            long roomBytes = PAGE_BYTES / versions.size();
+            long roomBytes = Math.max(PAGE_BYTES / versions.size(), Math.min(givenBytes, PAGE_BYTES - givenBytes));
+            int roomRows =
+                    Math.max(request.limit() / versions.size() + 1, Math.min(givenRows, request.limit() - givenRows));
             try (RowFinder finder = find(request.range().from(due))) {
                 for (unread = finder.next();
-                        unread != null && roomBytes > 0 && read.size() <= request.limit() / versions.size();
+                        unread != null && roomBytes > 0 && read.size() < roomRows;
                         unread = finder.next()) {
                     byte[] encoded = finder.encodedRow();
                     roomBytes -= unread.bytes().length() + encoded.length;

@@ -31,14 +31,16 @@ final class StorageDescriber {
         return new StorageUse(engine.freeBytes(), keysPerPartition(state, engine), sizes(state, engine));
     }
 
-    static StorageOverview overview(StorageState state, Engine engine, boolean withSizes, long nowNanos) {
+    static StorageOverview overview(
+            StorageState state, Engine engine, SkewEstimate skew, boolean withSizes, long nowNanos) {
         return new StorageOverview(
                 state.keyEstimate().recentKeys(engine, nowNanos),
                 engine.diskBytes(),
                 engine.freeBytes(),
                 state.held().size(),
                 lags(state.held(), nowNanos),
-                withSizes ? sizes(state, engine) : new TreeMap<>());
+                withSizes ? sizes(state, engine) : new TreeMap<>(),
+                skew.of(wholePartitions(state), engine, nowNanos));
     }
 
     private static SortedMap<PartitionId, StorageUse.Partition> sizes(StorageState state, Engine engine) {

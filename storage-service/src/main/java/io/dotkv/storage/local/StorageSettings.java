@@ -53,7 +53,7 @@ public record StorageSettings(
         return new StorageSettings(
                 new Threads(Math.max(1, processors / 2), 4),
                 new ShardSettings(durability == Durability.SYNC, 8192, 64L << 20, Duration.ofMinutes(1)),
-                new ReplicaSettings(KeyLimits.DEFAULT, 16_384),
+                new ReplicaSettings(KeyLimits.DEFAULT, 16_384).withLogBudget(ReplicaSettings.LOG_BUDGET),
                 Duration.ofSeconds(1),
                 1L << 30);
     }

@@ -104,6 +104,7 @@ public final class Replica {
         this.catchUp = life.catchUp();
         this.settings = settings;
         this.log = new EventLog(store, engine, settings.logRetention());
+        log.share(settings.logBudget());
         this.retired = new RetiredActors(partition, store, engine);
         this.rows = new RowWriter(engine, store, log, retired, new HotRows(table));
         FullAnswers answers = rows.answers();
@@ -297,6 +298,10 @@ public final class Replica {
      */
     public void shareMemory(int replicas) {
         memory.share(replicas);
+    }
+
+    ReplicaMemory memory() {
+        return memory;
     }
 
     HotRows hotRows() {

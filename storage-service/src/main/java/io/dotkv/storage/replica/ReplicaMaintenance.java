@@ -137,10 +137,13 @@ public final class ReplicaMaintenance {
 
     /**
      * Stages the pruning of the log records whose events all peers have, when these records are many or the replica is
-     * quiet. No peer should ask for such an event again, and one that does gets a full answer.
+     * quiet. No peer should ask for such an event again, and one that does gets a full answer. The log and the stamps
+     * of watched keys also shrink to their {@linkplain SharedBudgets shares}.
      */
     public void prune(long nowNanos) {
         holdLog(nowNanos);
+        log.fitShare();
+        rows.staging().stamps().fitShare();
         if (!rows.staging().isEmpty() || isLogHeld) {
             return;
         }

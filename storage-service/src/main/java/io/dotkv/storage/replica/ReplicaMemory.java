@@ -2,7 +2,9 @@ package io.dotkv.storage.replica;
 
 import com.google.common.math.IntMath;
 import io.dotkv.storage.collection.ElementIndexes;
+import io.dotkv.storage.replica.store.EventLog;
 import io.dotkv.storage.replica.write.RowWriter;
+import io.dotkv.storage.replica.write.WatchStamps;
 
 /** Limits what one replica keeps in memory to its share of what the storage has for all replicas. */
 final class ReplicaMemory {
@@ -41,5 +43,13 @@ final class ReplicaMemory {
      */
     void shareGaps(int shares) {
         indexes.limitGaps(shareBytes / 2 * (indexes.hasGaps() ? shares : 1));
+    }
+
+    EventLog log() {
+        return rows.log();
+    }
+
+    WatchStamps stamps() {
+        return rows.staging().stamps();
     }
 }

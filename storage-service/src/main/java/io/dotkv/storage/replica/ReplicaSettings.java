@@ -7,8 +7,8 @@ import io.dotkv.storage.api.feed.Retention;
  * The size limits of a replica.
  *
  * @param keyLimits how large a key may become
- * @param logRetention per partition and actor: so many of the newest events stay in the log. A replica that was away
- *     for longer is brought up to date by a comparison of all its rows. Default 16,384
+ * @param logRetention per partition and actor: so many of the newest events may stay in the log, whatever the budget
+ *     is. Default 16,384
  * @param pullBytes about how many bytes of rows a message of a pull has. Writes wait while one is applied. Default 64
  *     KiB
  * @param history which keys have a history, and for how long
@@ -17,9 +17,19 @@ import io.dotkv.storage.api.feed.Retention;
  *     KiB; a node takes it from its memory plan
  * @param hotRowBytes how much memory all shards of a storage use for decoded rows. Each uses at most 1 MiB. Default 256
  *     KiB; a node takes it from its memory plan
+ * @param logBudget how many events the logs of a storage may keep together. A replica that has missed more is brought
+ *     up to date by a comparison of all its rows. Default {@value #LOG_BUDGET}
  */
 public record ReplicaSettings(
-        KeyLimits keyLimits, long logRetention, int pullBytes, Retention history, long summaryBytes, long hotRowBytes) {
+        KeyLimits keyLimits,
+        long logRetention,
+        int pullBytes,
+        Retention history,
+        long summaryBytes,
+        long hotRowBytes,
+        long logBudget) {
+    public static final long LOG_BUDGET = 4_194_304;
+
     static final int PULL_BYTES = 64 << 10;
     private static final long LEAST_RANGE_BYTES = 4 << 10;
     private static final long SUMMARY_BYTES = 256 << 10;
@@ -30,9 +40,9 @@ public record ReplicaSettings(
         this(keyLimits, logRetention, PULL_BYTES);
     }
 
-    /** Without history. */
+    /** Without history, and with logs that keep only their retention. */
     public ReplicaSettings(KeyLimits keyLimits, long logRetention, int pullBytes) {
-        this(keyLimits, logRetention, pullBytes, Retention.NONE, SUMMARY_BYTES, HOT_ROW_BYTES);
+        this(keyLimits, logRetention, pullBytes, Retention.NONE, SUMMARY_BYTES, HOT_ROW_BYTES, 0);
     }
 
     public ReplicaSettings {
@@ -47,18 +57,22 @@ public record ReplicaSettings(
     }
 
     public ReplicaSettings withKeyLimits(KeyLimits limits) {
-        return new ReplicaSettings(limits, logRetention, pullBytes, history, summaryBytes, hotRowBytes);
+        return new ReplicaSettings(limits, logRetention, pullBytes, history, summaryBytes, hotRowBytes, logBudget);
     }
 
     public ReplicaSettings with(Retention other) {
-        return new ReplicaSettings(keyLimits, logRetention, pullBytes, other, summaryBytes, hotRowBytes);
+        return new ReplicaSettings(keyLimits, logRetention, pullBytes, other, summaryBytes, hotRowBytes, logBudget);
     }
 
     public ReplicaSettings withSummaryBytes(long bytes) {
-        return new ReplicaSettings(keyLimits, logRetention, pullBytes, history, bytes, hotRowBytes);
+        return new ReplicaSettings(keyLimits, logRetention, pullBytes, history, bytes, hotRowBytes, logBudget);
     }
 
     public ReplicaSettings withHotRowBytes(long bytes) {
-        return new ReplicaSettings(keyLimits, logRetention, pullBytes, history, summaryBytes, bytes);
+        return new ReplicaSettings(keyLimits, logRetention, pullBytes, history, summaryBytes, bytes, logBudget);
+    }
+
+    public ReplicaSettings withLogBudget(long events) {
+        return new ReplicaSettings(keyLimits, logRetention, pullBytes, history, summaryBytes, hotRowBytes, events);
     }
 }

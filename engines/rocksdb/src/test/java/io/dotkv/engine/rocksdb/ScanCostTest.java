@@ -240,6 +240,19 @@ class ScanCostTest {
         assertThat(repeated).isBetween(1L, 20L);
     }
 
+    @Test
+    void aPageFromOnePartitionNeedsFewSeeksThere() {
+        Leaf leaf = new Leaf(new Dot(new Actor(2, 1), 1), Bytes.EMPTY, HybridTime.ofMillis(1), Bytes.utf8("v"));
+        Engine.Batch batch = new Engine.Batch();
+        IntStream.range(0, 300)
+                .forEach(number -> batch.put(rowAt(number), Encoding.encodeRow(new Row(List.of(leaf), DotSet.EMPTY))));
+        engine.write(batch, false);
+        checkpoint();
+
+        assertThat(seeksOfFirstPage("0", 200)).isLessThanOrEqualTo(PARTITIONS + 10);
+        assertThat(scan("0", 200, true)).isEqualTo(300);
+    }
+
     private long tombstonesSkippedBy(String prefix) {
         work.reset();
         assertThat(scan(prefix, 100, false)).isZero();

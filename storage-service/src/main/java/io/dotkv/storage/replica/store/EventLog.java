@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>On disk the clock is the last checkpoint and the log records above it. A checkpoint also prunes: of each actor the
  * newest events stay in the log, and of those nothing that all replicas have confirmed. No write carries the events
- * of a sweep to the other replicas, so the log grows for those.
+ * of a sweep to the other replicas, so the log grows for those. Beyond its retention, a log may fill its
+ * <i>share</i> of a budget that all logs of the storage have together.
  *
  * <p>Invariant: every event of the clock has a log record, is pruned, or is of a retired actor. One thread.
  */
@@ -32,6 +33,11 @@ public final class EventLog {
 
     private final long retention;
     private long extraRetention;
+    private volatile long share;
+
+    /** The share by which the last checkpoint has pruned. */
+    private long prunedShare = Long.MAX_VALUE;
+
     private DotSet clock;
     private DotSet pruned;
     private DotSet recordsGone;
@@ -55,6 +61,17 @@ public final class EventLog {
     /** How many events the log has records of. */
     public long size() {
         return clock.size() - pruned.size();
+    }
+
+    /** Sets how many events the log may keep, of all actors together. Its retention holds in any case. Any thread. */
+    public void share(long events) {
+        share = events;
+    }
+
+    /** Asks for a checkpoint if the share has shrunk by an eighth, so that a log without writes makes room too. */
+    public void fitShare() {
+        long events = share;
+        checkpointDue |= events > 0 && events < prunedShare - prunedShare / 8 && size() > Math.max(events, retention);
     }
 
     /** A row of a deleted collection has gone. The log keeps its event, and one that comes between two such. */
@@ -161,8 +178,10 @@ public final class EventLog {
             return;
         }
         extraRetention = Math.min(extraRetention, 2 * size());
+        prunedShare = share;
+        long newest = Math.max(retention + extraRetention, shareOfAnActor());
         for (Actor actor : clock.actors()) {
-            prune(batch, keys, actor);
+            prune(batch, keys, actor, newest);
         }
         dropClosed(batch, keys);
         dropLeaving(batch, keys);
@@ -193,8 +212,20 @@ public final class EventLog {
         leaving = DotSet.EMPTY;
     }
 
-    private void prune(Engine.Batch batch, EngineKeys keys, Actor actor) {
-        long last = clock.highest(actor) - retention - extraRetention;
+    private long shareOfAnActor() {
+        if (size() <= prunedShare || prunedShare <= retention) {
+            return prunedShare;
+        }
+        DotSet logged = recorded(clock);
+        return FairShare.limit(
+                prunedShare,
+                logged.actors().stream()
+                        .mapToLong(actor -> logged.intersect(DotSet.upTo(actor, logged.highest(actor)))
+                                .size()));
+    }
+
+    private void prune(Engine.Batch batch, EngineKeys keys, Actor actor, long newest) {
+        long last = clock.highest(actor) - newest;
         Dot kept = firstKept.get();
         if (kept != null && kept.actor().equals(actor)) {
             last = Math.min(last, kept.counter() - 1);

@@ -15,7 +15,8 @@ import java.util.stream.Stream;
 
 /**
  * The number of keys in some partitions; a group of strict keys counts as one. Few keys are counted exactly. Of many, a
- * bounded sample is counted, and scaled: keys are spread evenly over partitions.
+ * bounded sample is counted, and scaled by its share of the partitions. Its share of the bytes counts instead if the
+ * keys are not spread evenly.
  *
  * @param rowsRead the work that it took
  */
@@ -28,6 +29,9 @@ public record KeySample(long keys, long rowsRead) {
 
     /** An engine may keep such rows apart from their keys, and then cannot measure a range of a few. */
     private static final int LARGE_ROW_BYTES = 16 << 10;
+
+    /** The estimates by partitions and by bytes differ by this factor only if the keys are not spread evenly. */
+    private static final double UNEVEN = 1.5;
 
     /** Reads the disk. */
     public static KeySample of(Engine engine, List<PartitionId> partitions) {
@@ -47,11 +51,18 @@ public record KeySample(long keys, long rowsRead) {
             try (RowFinder finder = new RowFinder(engine, partitions.get(whole), Bytes.EMPTY, prefix, ScanRange.ALL)) {
                 for (Key key = finder.next(); key != null; key = finder.next(), rows++) {
                     if (rows >= MAX_ROWS || bytes >= MAX_BYTES) {
-                        double keys = rowsOfWhole >= SIGNIFICANT_ROWS
-                                ? (double) rowsOfWhole * partitions.size() / whole
-                                : bytes / rows >= LARGE_ROW_BYTES
-                                        ? rows / shareOfLargeRows(engine, bytes, whole, partitions.size())
-                                        : rows / shareOfBytes(engine, partitions, prefix, whole, key);
+                        double keys = bytes / rows >= LARGE_ROW_BYTES
+                                ? rows
+                                        / shareOfLargeRows(
+                                                engine,
+                                                bytes,
+                                                partitions.get(whole),
+                                                occupied(engine, partitions, prefix))
+                                : rows / shareOfBytes(engine, partitions, prefix, whole, key);
+                        if (rowsOfWhole >= SIGNIFICANT_ROWS) {
+                            double ifEven = (double) rowsOfWhole * partitions.size() / whole;
+                            keys = ifEven < UNEVEN * keys && keys < UNEVEN * ifEven ? ifEven : keys;
+                        }
                         return new KeySample(Math.round(keys), MAX_ROWS);
                     }
                     byte[] row = finder.encodedRow();
@@ -69,7 +80,9 @@ public record KeySample(long keys, long rowsRead) {
      * Which share of all rows has these bytes. Other data and compression falsify the size of the engine, so the number
      * of whole partitions that were read bounds the share, with room for chance.
      */
-    private static double shareOfLargeRows(Engine engine, long bytes, int whole, int partitions) {
+    private static double shareOfLargeRows(Engine engine, long bytes, PartitionId last, List<PartitionId> all) {
+        int whole = Math.max(0, all.indexOf(last));
+        int partitions = Math.max(1, all.size());
         double ofBytes = (double) bytes / engine.bytesWithin(new byte[0], RebuildKeys.endOfStorage());
         return Math.clamp(ofBytes, whole / 2.0 / partitions, (whole + 1.0) / partitions);
     }
@@ -87,5 +100,18 @@ public record KeySample(long keys, long rowsRead) {
             all += engine.bytesWithin(start, prefix.isEmpty() ? store.keys().row(Key.RESERVED) : store.rowsEnd(prefix));
         }
         return before > 0 && before <= all ? (double) before / all : (index + 1.0) / partitions.size();
+    }
+
+    /** The partitions that have rows, if they are as few as when each database is one partition. Otherwise all. */
+    private static List<PartitionId> occupied(Engine engine, List<PartitionId> partitions, Bytes prefix) {
+        List<PartitionId> found = partitions.stream()
+                .filter(partition -> {
+                    try (RowFinder finder = new RowFinder(engine, partition, Bytes.EMPTY, prefix, ScanRange.ALL)) {
+                        return finder.next() != null;
+                    }
+                })
+                .limit(DatabaseKeys.COUNT + 1)
+                .toList();
+        return found.size() > DatabaseKeys.COUNT ? partitions : found;
     }
 }

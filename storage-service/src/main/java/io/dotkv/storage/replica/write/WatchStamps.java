@@ -8,18 +8,38 @@ import java.util.LinkedHashMap;
  * The stamps of the keys of a replica that clients watch. A key keeps its stamp until it is written, and never gets the
  * same one again. So a stamp also tells of a change that was undone, and has left nothing in the row.
  *
- * <p>Stamps are only in memory, about 80 bytes each. Beyond {@value #MAX_KEYS} the one that was asked for longest ago
+ * <p>Stamps are only in memory, about 80 bytes each. Beyond the limit, the one that was asked for longest ago
  * is dropped, which looks like a write.
  *
- * <p>One thread, the shard's.
+ * <p>One thread, the shard's; {@link #share} and {@link #size} from any.
  */
 public final class WatchStamps {
 
     /** Twice as many as one client may watch. */
-    static final int MAX_KEYS = 2_048;
+    static final int LEAST_LIMIT = 2_048;
 
     private final LinkedHashMap<Long, Long> byHash = new LinkedHashMap<>();
     private long issued;
+    private volatile long limit = LEAST_LIMIT;
+    private volatile int size;
+
+    /** Sets the replica's share of the stamps of its storage. */
+    public void share(long stamps) {
+        limit = Math.max(LEAST_LIMIT, stamps);
+    }
+
+    /** The number of stamps at the last {@link #fitShare}. */
+    public int size() {
+        return size;
+    }
+
+    /** Drops the stamps beyond the limit. */
+    public void fitShare() {
+        while (byHash.size() > limit) {
+            byHash.pollFirstEntry();
+        }
+        size = byHash.size();
+    }
 
     /** @param salt tells a new stamp from those of other replicas, and of earlier lives of this one */
     public long of(Key key, long salt) {
@@ -27,9 +47,7 @@ public final class WatchStamps {
         Long known = byHash.get(hash);
         long stamp = known != null ? known : salt + ++issued;
         byHash.putLast(hash, stamp);
-        if (byHash.size() > MAX_KEYS) {
-            byHash.pollFirstEntry();
-        }
+        fitShare();
         return stamp;
     }
 

@@ -13,7 +13,7 @@ final class WatchStampsTest {
     void aFullTableDropsTheStampThatWasAskedForLongestAgo() {
         long forgotten = stamps.of(Key.of("forgotten"), 0);
         long used = stamps.of(Key.of("used"), 0);
-        for (int other = 0; other < 2 * WatchStamps.MAX_KEYS; other++) {
+        for (int other = 0; other < 2 * WatchStamps.LEAST_LIMIT; other++) {
             stamps.of(Key.of("watched" + other), 0);
             stamps.written(Key.of("written" + other));
             assertThat(stamps.of(Key.of("used"), 0)).isEqualTo(used);

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -25,6 +26,8 @@ final class PartitionSizes {
     private static final long BYTES_PER_SECOND = 50_000_000;
     /** For the steps of a move. */
     private static final long LEAST_SECONDS = 3;
+
+    private static final int SIGNIFICANT_BYTES = 1 << 20;
 
     private final Map<String, GetUsageResponse> disks;
     private final Map<String, Map<Integer, PartitionUsage>> replicas;
@@ -70,10 +73,21 @@ final class PartitionSizes {
                 .orElse(0);
         return new MovePlan.Copy(
                 node,
-                Math.round(moves.size() * keysPerPartition),
+                Math.round(inAveragePartitions(moves.size(), bytes) * keysPerPartition),
                 bytes,
                 disk.hasFreeBytes() ? OptionalLong.of(disk.getFreeBytes()) : OptionalLong.empty(),
                 !disk.hasSpareBytes() || disk.getSpareBytes() >= bytes);
+    }
+
+    /** Bytes are rough, so they count only if the partitions differ much, as when one has a whole database. */
+    private double inAveragePartitions(int partitions, long bytes) {
+        LongSummaryStatistics sizes = disks.values().stream()
+                .flatMap(disk -> disk.getPartitionsList().stream())
+                .mapToLong(PartitionUsage::getBytes)
+                .summaryStatistics();
+        return sizes.getMax() > Math.max(SIGNIFICANT_BYTES, 2 * sizes.getAverage())
+                ? bytes / sizes.getAverage()
+                : partitions;
     }
 
     /** Of all nodes that copy partitions, or have finished their part of the same plan, in order of name. */

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.dotkv.engine.rocksdb.RocksProvider;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.PartitionRule;
+import io.dotkv.kernel.PartitionRules;
 import io.dotkv.storage.api.Partitioning;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.provider.EngineSettings;
@@ -23,6 +26,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("integration")
 class KeySampleTest {
+    private static final PartitionRules RULES =
+            PartitionRules.all(PartitionRule.DATABASE).with(0, PartitionRule.KEY);
+
     private final SplittableRandom random = new SplittableRandom(1);
     private final EngineSettings settings;
 
@@ -37,7 +43,7 @@ class KeySampleTest {
             for (Key key : keys) {
                 byte[] value = new byte[valueBytes];
                 random.nextBytes(value);
-                batch.put(new EngineKeys(new Partitioning(partitions).partitionOf(key)).row(key), value);
+                batch.put(new EngineKeys(new Partitioning(partitions, RULES).partitionOf(key)).row(key), value);
             }
             engine.write(batch, false);
         }
@@ -66,5 +72,15 @@ class KeySampleTest {
 
         assertThat(sample.keys()).isCloseTo(count, withinPercentage(10));
         assertThat(sample.rowsRead()).isEqualTo(KeySample.MAX_ROWS);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 50000, 10", "5000, 50000, 10", "0, 150, 100000"})
+    void databasesInOnePieceAreNotScaledToAllPartitions(int inFirst, int count, int valueBytes) {
+        List<Key> keys = IntStream.range(0, count)
+                .mapToObj(n -> DatabaseKeys.stored(n < inFirst ? 2 : 3, Key.of("key " + n)))
+                .toList();
+
+        assertThat(sample(256, keys, valueBytes).keys()).isCloseTo(count, withinPercentage(10));
     }
 }

@@ -1,0 +1,31 @@
+package io.dotkv.storage.replica;
+
+import io.dotkv.storage.replica.store.FairShare;
+import java.util.List;
+
+/**
+ * Divides the budgets of a storage among its replicas by their use, because one partition can have all keys of a
+ * database. Each replica has a minimum of its own, and can exceed its share until the next division. Any thread.
+ */
+public final class SharedBudgets {
+    static final int LATCHES = 131_072;
+    static final int WATCH_STAMPS = 131_072;
+
+    private SharedBudgets() {}
+
+    /** Call this several times a second, with all replicas of the storage. */
+    public static void divide(List<Replica> held, long logBudget) {
+        long events = FairShare.limit(
+                logBudget, held.stream().mapToLong(each -> each.reading().logRecords()));
+        long latches = FairShare.limit(
+                LATCHES, held.stream().mapToLong(each -> each.holds().latches().size()));
+        long stamps = FairShare.limit(
+                WATCH_STAMPS,
+                held.stream().mapToLong(each -> each.memory().stamps().size()));
+        for (Replica replica : held) {
+            replica.memory().log().share(events);
+            replica.holds().latches().share(latches);
+            replica.memory().stamps().share(stamps);
+        }
+    }
+}

@@ -1,0 +1,22 @@
+package io.dotkv.storage.replica.store;
+
+import java.util.stream.LongStream;
+
+/** Divides a budget by max-min fairness: whoever needs less than an equal part leaves the rest to the others. */
+public final class FairShare {
+    private FairShare() {}
+
+    /** The most that one user may have, so that all fit. While they fit anyway, the largest may take what is free. */
+    public static long limit(long budget, LongStream uses) {
+        long[] ascending = uses.sorted().toArray();
+        long left = budget;
+        for (int at = 0; at < ascending.length - 1; at++) {
+            long equalPart = left / (ascending.length - at);
+            if (ascending[at] > equalPart) {
+                return equalPart;
+            }
+            left -= ascending[at];
+        }
+        return left;
+    }
+}
