@@ -3,6 +3,7 @@ import { test } from "node:test";
 import { escaped, fromArray, toArray, unescaped } from "../src/main/resources/io/dotkv/console/api/bytes.js";
 import { accessOf } from "../src/main/resources/io/dotkv/console/app/access.js";
 import { ratesBetween } from "../src/main/resources/io/dotkv/console/overview/rates.js";
+import { remarksOn } from "../src/main/resources/io/dotkv/console/overview/verdict.js";
 
 test("each byte survives its escape, beside those that have a meaning", () => {
   for (let byte = 0; byte < 256; byte++) {
@@ -56,4 +57,17 @@ test("rates sum over the nodes, and leave out one that has restarted", () => {
   const after = activity([3000, 60, 0], [6000, 0, 50], [100, 900, 0]);
   assert.deepEqual(ratesBetween(before, after), { reads: 75, writes: 0, failures: 0, p50: 1, p99: 2.96 });
   assert.equal(ratesBetween(after, after), undefined);
+});
+
+test("the overview has the advice that matters now", () => {
+  const cluster = /** @type {Parameters<typeof remarksOn>[0]} */ (/** @type {unknown} */ ({ mismatches: [] }));
+  const remarks = remarksOn(cluster, {
+    nodes: [],
+    latencyBoundsMicros: [],
+    advice: [
+      { topic: "ADVICE_TOPIC_BEFORE_GROWTH", number: 0, text: "later" },
+      { topic: "ADVICE_TOPIC_LARGE_PARTITION", number: 2, text: "large" },
+    ],
+  });
+  assert.deepEqual(remarks, ["large"]);
 });

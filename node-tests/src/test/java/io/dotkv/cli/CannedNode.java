@@ -83,8 +83,9 @@ final class CannedNode implements AutoCloseable {
         }
         for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
             if (field.getFullName().equals("dotkv.security.v1.Grant.databases")
+                    || field.getName().equals("advice")
                     || field.getName().contains("region")) {
-                // The recorded output is that of grants for all databases, in a cluster without regions.
+                // The recorded output is that of grants for all databases, in a cluster without regions or advice.
                 continue;
             }
             Object value = value(message, field);

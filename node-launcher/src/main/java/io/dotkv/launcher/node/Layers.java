@@ -40,9 +40,11 @@ import io.dotkv.storage.grpc.exchange.ExchangeSettings;
 import io.dotkv.storage.local.LocalStorage;
 import io.dotkv.storage.system.ThreadWorkers;
 import io.dotkv.telemetry.activity.ActivitySurvey;
+import io.dotkv.telemetry.activity.DatabaseSurvey;
 import io.dotkv.telemetry.activity.HealthSurvey;
 import io.dotkv.telemetry.activity.HomeSurvey;
 import io.dotkv.telemetry.activity.OwnActivity;
+import io.dotkv.telemetry.activity.SpanTally;
 import io.dotkv.telemetry.activity.Surveys;
 import io.dotkv.telemetry.live.ReplicationLimits;
 import io.dotkv.telemetry.metrics.Canary;
@@ -55,6 +57,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -77,6 +80,7 @@ final class Layers {
     private final LayerChannels channels;
     private final PeerStorages peers;
     private final Diagnostics diagnostics;
+    private final DatabaseSurvey databases;
     private final List<LayerService> services = new ArrayList<>();
     private volatile NodeIdentity self = NodeIdentity.UNKNOWN;
     private volatile int replicas = 1;
@@ -106,6 +110,11 @@ final class Layers {
         this.diagnostics = new Diagnostics(
                 settings.name().name(), settings.live(), ports.clock(), peers::channelOf, this::clusterId);
         assembly.onClose(diagnostics::close);
+        this.databases = new DatabaseSurvey(
+                () -> storage == null ? CompletableFuture.completedFuture(List.of()) : storage.databases(),
+                () -> Optional.ofNullable(lastView),
+                channels::replication,
+                ports.clock());
     }
 
     /** Builds the layers. They answer calls, but begin no work of their own until {@link #start}. */
@@ -154,8 +163,16 @@ final class Layers {
             metrics.observeOwnHome(homes);
         }
         offer(
-                diagnostics.service(new Surveys(activity(), health, homes)),
+                diagnostics.service(new Surveys(activity(), health, homes, databases)),
                 storage != null ? storage::identity : this::self);
+    }
+
+    DatabaseSurvey databases() {
+        return databases;
+    }
+
+    SpanTally spans() {
+        return diagnostics.requests().spans();
     }
 
     private ActivitySurvey activity() {
@@ -189,6 +206,7 @@ final class Layers {
             self = view.identity();
             lastView = view;
             view.agreement().ifPresent(peers::follow);
+            view.agreement().ifPresent(spans()::follow);
             view.agreement().ifPresent(agreed -> replicas = agreed.layout().replicas());
         });
         ports.security().follow(members);

@@ -44,6 +44,7 @@ import io.dotkv.server.connection.FileLimits;
 import io.dotkv.server.connection.SidePort;
 import io.dotkv.storage.local.LocalStorage;
 import io.dotkv.storage.local.StorageSettings;
+import io.dotkv.telemetry.activity.DatabaseSurvey;
 import io.dotkv.telemetry.metrics.NodeMetrics;
 import java.io.IOException;
 import java.util.List;
@@ -94,6 +95,7 @@ final class RedisServices {
         Databases.Listeners listeners = new Databases.Listeners(events.listener(commands), lines);
         Databases databases = new Databases(api, ports.clock(), ports.random(), ofDatabases, listeners);
         databases.home(Objects.requireNonNull(layers.replication()).home());
+        databases.onProgram(layers.spans()::ran);
         this.unconfirmed =
                 choice.redelivering().isEmpty() ? null : unconfirmedPops(layers, ports, ofDatabases, listeners);
         Observation observation = new Observation(layers.bus(), settings.memory());
@@ -119,6 +121,7 @@ final class RedisServices {
                 () -> Node.isServing(layers.replication()) && isReady(),
                 keysOf(
                         layers.storage(),
+                        layers.databases(),
                         Objects.requireNonNull(layers.replication()).evictions()::evictedKeys),
                 new NodeFacts.Parts(
                         lua::memory,
@@ -187,11 +190,12 @@ final class RedisServices {
                 : NodeFacts.Disk.PERIODIC;
     }
 
-    private static NodeFacts.Keys keysOf(@Nullable LocalStorage storage, LongSupplier evicted) {
+    private static NodeFacts.Keys keysOf(
+            @Nullable LocalStorage storage, DatabaseSurvey databases, LongSupplier evicted) {
         return storage == null
                 ? new NodeFacts.Keys(() -> CompletableFuture.completedFuture(List.of()), () -> 0, evicted)
                 : new NodeFacts.Keys(
-                        storage::databases, () -> storage.statistics().expiredRows(), evicted);
+                        databases::sizes, () -> storage.statistics().expiredRows(), evicted);
     }
 
     /** The parameters of {@code CONFIG}, which describe this node in the terms of Redis. */

@@ -113,6 +113,7 @@ function Preview({ change, activity, applied }) {
       ),
       plan.replicas < plan.wantedReplicas &&
         note("warn", p(`Partitions would have only ${plan.replicas} of ${plan.wantedReplicas} replicas.`)),
+      ...(activity?.advice ?? []).map(({ text }) => note("warn", p(text))),
       rows.length > 0 && grid("What would move", ["Node", "#Has", "#Gets", "#Gives", "#Copies"], rows),
       access.admin && plan.safe && div({ class: "stack" }, h(Apply, { change, plan, applied })),
     ];

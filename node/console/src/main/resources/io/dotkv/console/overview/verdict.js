@@ -41,6 +41,9 @@ export function remarksOn(cluster, activity) {
   const remarks = cluster.mismatches
     .slice(0, 1)
     .map(({ address, foundNode }) => `The wrong node, ${foundNode}, answers at ${address}. Check its --advertise.`);
+  for (const { topic, text } of activity?.advice ?? []) {
+    if (topic !== "ADVICE_TOPIC_BEFORE_GROWTH") remarks.push(text);
+  }
   if (movingIn(cluster)) {
     return [...remarks, `The cluster moves ${plural(movingIn(cluster), "partition")}. Cluster shows the progress.`];
   }

@@ -88,6 +88,7 @@ final class AvailableDatabase implements Database {
         LatchedRun run = new LatchedRun(databases, number, caller, path, deadlocks);
         return run.carryOut(groups, program.apply(run)).thenCompose(reply -> {
             if (!run.hasGivenWay() || runsLeft == 1) {
+                databases.ran(number, path.scope(), run.keys());
                 return CompletableFuture.completedFuture(reply);
             }
             // After a move, keys that prefer one home can have different ones for some seconds.

@@ -1,5 +1,7 @@
 package io.dotkv.redis.database;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
@@ -9,6 +11,7 @@ import io.dotkv.commands.verbs.MemoryValue;
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
+import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.Scheduler;
@@ -20,6 +23,7 @@ import java.util.List;
 import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +41,7 @@ public final class Databases {
     private final ByteBudget room;
     private final Listeners listeners;
     private volatile @Nullable CommandHome home;
+    private volatile BiConsumer<Integer, Iterable<Bytes>> programs = (_, _) -> {};
 
     /** The receivers of keyspace notifications and of wake-ups for blocked clients. */
     public record Listeners(ChangeListener changes, Arrivals arrivals) {
@@ -142,6 +147,18 @@ public final class Databases {
     public boolean hasHome(int database, List<Bytes> keys) {
         CommandHome known = home;
         return known != null && known.exists(settings.level(), database, keys);
+    }
+
+    /** Sets who is told the database and the keys of each writing program that this node has run as a unit. */
+    public void onProgram(BiConsumer<Integer, Iterable<Bytes>> listener) {
+        programs = listener;
+    }
+
+    /** @param used the keys of the program's commands, which its scope need not name */
+    void ran(int database, Scope scope, List<Key> used) {
+        if (scope.writes() && !scope.isSeparable()) {
+            programs.accept(database, Iterables.concat(scope.keys(), Lists.transform(used, Key::bytes)));
+        }
     }
 
     public Arrivals arrivals() {

@@ -35,7 +35,7 @@ import java.util.stream.Stream;
 /**
  * Asks the processes of all members for their <i>activity</i>: the requests that they have coordinated, and the data
  * that they store. It merges the answers, and estimates from them which writes each member lacks, and how far it has
- * copied the partitions that move to it.
+ * copied the partitions that move to it. It adds the advice on partitioning.
  *
  * <p>All callers share the result of one survey for a while, so more callers cause no more calls. That time grows with
  * the number of members, so a larger cluster causes no more calls per second either. Never blocks. Any thread.
@@ -93,14 +93,11 @@ public final class ActivitySurvey {
                     List<NodeActivity> nodes = answers.values().stream()
                             .map(CompletableFuture::join)
                             .toList();
-                    return response(
-                            view
-                                    .agreement()
-                                    .map(agreed -> estimated(nodes, view, agreed, placements))
-                                    .orElse(nodes)
-                                    .stream()
-                                    .map(ActivitySurvey::withoutSources)
-                                    .toList());
+                    return view.agreement()
+                            .map(agreed -> summary(estimated(nodes, view, agreed, placements)).toBuilder()
+                                    .addAllAdvice(new AdviceFindings(nodes, PartitionShape.of(agreed)).all())
+                                    .build())
+                            .orElseGet(() -> summary(nodes));
                 });
     }
 
@@ -197,6 +194,10 @@ public final class ActivitySurvey {
 
     private static NodeActivity withoutSources(NodeActivity node) {
         return node.toBuilder().clearSources().build();
+    }
+
+    private static GetActivityResponse summary(List<NodeActivity> nodes) {
+        return response(nodes.stream().map(ActivitySurvey::withoutSources).toList());
     }
 
     private static GetActivityResponse response(List<NodeActivity> nodes) {

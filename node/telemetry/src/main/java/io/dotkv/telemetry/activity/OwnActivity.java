@@ -58,7 +58,7 @@ public final class OwnActivity {
         return (withSizes ? sized : plain).within(REUSE_NANOS).thenApply(stored -> {
             NodeActivity.Builder own =
                     stored.toBuilder().setNode(node.name()).setState(ActivityState.ACTIVITY_STATE_ANSWERED);
-            requests.map(RequestTally::counts).ifPresent(own::setRequests);
+            requests.map(tally -> tally.spans().addTo(tally.counts())).ifPresent(own::setRequests);
             return own.build();
         });
     }
@@ -83,7 +83,11 @@ public final class OwnActivity {
         if (overview.freeBytes() < Long.MAX_VALUE) {
             data.setFreeBytes(overview.freeBytes());
         }
-        ActivitySources.Builder sources = ActivitySources.newBuilder();
+        ActivitySources.Builder sources = ActivitySources.newBuilder()
+                .setUsualPartitionBytes(overview.skew().usualBytes());
+        overview.skew()
+                .largeBytes()
+                .forEach((partition, bytes) -> sources.putLargePartitionBytes(partition.number(), bytes));
         for (PeerLag lag : overview.peers()) {
             var peer = sources.addPeersBuilder()
                     .setNodeNumber(lag.node())

@@ -42,7 +42,10 @@ public final class RequestTally {
     private final LongAdder[] buckets =
             Stream.generate(LongAdder::new).limit(BOUNDS.length + 1).toArray(LongAdder[]::new);
 
+    private final SpanTally spans;
+
     public RequestTally(Clock clock) {
+        this.spans = new SpanTally(clock);
         this.clock = clock;
         this.startNanos = clock.monotonicNanos();
     }
@@ -126,5 +129,9 @@ public final class RequestTally {
             counts.addLatencyCounts(bucket.sum());
         }
         return counts.build();
+    }
+
+    public SpanTally spans() {
+        return spans;
     }
 }

@@ -214,6 +214,19 @@ public final class NodeMetrics implements AutoCloseable {
         });
     }
 
+    /** @param totals the programs that span partitions, by database */
+    public void observeSpans(Supplier<Map<Integer, Long>> totals) {
+        metrics.observe(
+                "spans",
+                totals::get,
+                of -> of.by("database", all -> all)
+                        .counter(
+                                "dotkv.redis.spanning_programs",
+                                "",
+                                "Writing scripts and transactions whose keys are not kept in one partition.",
+                                Long::doubleValue));
+    }
+
     public void observe(LogQueue log) {
         metrics.counter("dotkv.log.dropped", "", "Lines that the log has dropped.", () -> (double) log.dropped());
     }

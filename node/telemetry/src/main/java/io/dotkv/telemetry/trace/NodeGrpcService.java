@@ -110,7 +110,7 @@ final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
 
     @Override
     public void getActivity(GetActivityRequest request, StreamObserver<GetActivityResponse> out) {
-        reply("activity", surveys.activity().answer(request), out);
+        reply("activity", surveys.answer(request), out);
     }
 
     @Override

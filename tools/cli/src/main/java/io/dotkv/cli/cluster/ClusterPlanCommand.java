@@ -15,6 +15,7 @@ import io.dotkv.client.admin.cluster.PlannedChange;
 import java.io.PrintStream;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -98,9 +99,10 @@ final class ClusterPlanCommand extends ConsoleCommand {
         refuse(region != null && join == null, "--region needs --join; a member gets its region when it starts");
         Optional<PlannedChange> change = change();
         try (DotKv db = options.open()) {
+            CompletableFuture<AdviceReport> advice = AdviceReport.ask(db);
             MovePlan plan = db.admin().cluster().plan(change.orElse(PlannedChange.NONE));
             switch (output.form()) {
-                case JSON -> console.out().println(Json.of(json(plan)));
+                case JSON -> console.out().println(Json.of(advice.join().addTo(json(plan))));
                 case RAW ->
                     plan.moves()
                             .forEach(move -> console.out()
@@ -108,6 +110,7 @@ final class ClusterPlanCommand extends ConsoleCommand {
                                             + String.join(",", move.next())));
                 case TABLE -> {
                     table(plan);
+                    advice.join().inFull().forEach(console.out()::println);
                     if (!plan.id().isEmpty() && change.isEmpty()) {
                         console.say("\"dotkv cluster rebalance --plan " + plan.id() + "\" does exactly this.");
                     }

@@ -113,6 +113,7 @@ final class ClusterStatusCommand extends ConsoleCommand {
         CompletableFuture<List<String>> homes =
                 db.admin().async().cluster().homes().toCompletableFuture();
         CompletableFuture<List<String>> databases = regions.thenCompose(info -> databaseNotes(info, db));
+        CompletableFuture<AdviceReport> advice = AdviceReport.ask(db);
         ClusterHealth health;
         try {
             health = db.admin().cluster().health();
@@ -128,7 +129,8 @@ final class ClusterStatusCommand extends ConsoleCommand {
                 new SecurityReport(result(security)),
                 RegionOverview.withLinks(result(regions), db),
                 result(homes),
-                result(databases));
+                result(databases),
+                result(advice));
         HealthVerdict verdict = health.verdict();
         int failing = requirement == Requirement.LOCAL_QUORUM ? verdict.withoutLocalQuorum() : verdict.withoutQuorum();
         if (verdict.standing() == HealthVerdict.Standing.FORMING || failing > 0) {
@@ -181,12 +183,14 @@ final class ClusterStatusCommand extends ConsoleCommand {
             SecurityReport security,
             RegionOverview regions,
             List<String> homes,
-            List<String> databases) {
+            List<String> databases,
+            AdviceReport advice) {
         String verdict = health.verdict().text();
         switch (output.form()) {
             case RAW -> console.out().println(verdict);
             case JSON -> {
-                var status = ClusterStatusJson.of(health, security, regions).with("homes", homes);
+                var status = advice.addTo(
+                        ClusterStatusJson.of(health, security, regions).with("homes", homes));
                 console.out().println(Json.of(databases.isEmpty() ? status : status.with("databaseNotes", databases)));
             }
             case TABLE -> {
@@ -196,6 +200,7 @@ final class ClusterStatusCommand extends ConsoleCommand {
                 new ClusterStatusTable(health.status(), security, regions).printTo(console.out());
                 homes.forEach(home -> console.out().println(sentence(home, regions.regions())));
                 databases.forEach(console.out()::println);
+                advice.inBrief().forEach(console.out()::println);
                 unreachedMembers(health).forEach(console.out()::println);
                 health.verdict().warning().ifPresent(console.out()::println);
                 console.out().println(verdict);

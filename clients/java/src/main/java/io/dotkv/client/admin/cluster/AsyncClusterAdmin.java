@@ -32,6 +32,8 @@ import io.dotkv.proto.cluster.v1.UpdateMemberRequest;
 import io.dotkv.proto.cluster.v1.UpdateMemberResponse;
 import io.dotkv.proto.cluster.v1.WatchRequest;
 import io.dotkv.proto.cluster.v1.WatchResponse;
+import io.dotkv.proto.node.v1.GetActivityRequest;
+import io.dotkv.proto.node.v1.NodeServiceGrpc;
 import io.dotkv.proto.replication.v1.ConvergeRequest;
 import io.dotkv.proto.replication.v1.GetRegionLagRequest;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
@@ -139,6 +141,15 @@ public final class AsyncClusterAdmin {
                         .map(DescribeResponse.RegionConflicts::getDatabase)
                         .distinct()
                         .sorted()
+                        .toList());
+    }
+
+    /** See {@link ClusterAdmin#partitioningNotes()}. */
+    public CompletionStage<List<PartitioningNote>> partitioningNotes() {
+        return Stages.map(
+                caller.call(Call.read(NodeServiceGrpc.getGetActivityMethod(), GetActivityRequest.getDefaultInstance())),
+                activity -> activity.getAdviceList().stream()
+                        .map(PartitioningNote::decode)
                         .toList());
     }
 

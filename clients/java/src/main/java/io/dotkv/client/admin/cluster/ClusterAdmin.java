@@ -79,6 +79,14 @@ public final class ClusterAdmin {
     }
 
     /**
+     * Names the databases whose scripts or transactions have spanned partitions within the last hour, and the
+     * partitions that have grown far beyond the others. One node asks all members.
+     */
+    public List<PartitioningNote> partitioningNotes() {
+        return Blocking.await(async.partitioningNotes());
+    }
+
+    /**
      * Follows {@link #info} until the listener has enough. When the node that is followed fails, another is followed.
      * It fails when no node answers.
      */
