@@ -21,7 +21,7 @@ record PartitionShape(Partitioning partitioning, boolean isSpread) {
     static PartitionShape of(Agreement agreed) {
         Layout layout = agreed.layout();
         return new PartitionShape(
-                new Partitioning(layout.partitions(), PartitionRules.BY_KEY),
+                new Partitioning(layout.partitions(), layout.rules()),
                 readers(layout).elementSet().size() > agreed.state().layout().replicas());
     }
 

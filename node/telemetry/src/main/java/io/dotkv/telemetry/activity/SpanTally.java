@@ -34,20 +34,20 @@ public final class SpanTally {
     static final long RECENT_NANOS = TimeUnit.HOURS.toNanos(1);
 
     private final Clock clock;
-    private final List<Spans> overSlots = forEachDatabase(PartitionRule.DATABASE);
-    private final List<Spans> overKeys = forEachDatabase(PartitionRule.SLOT);
+    private final List<SpanCount> overSlots = forEachDatabase(PartitionRule.DATABASE);
+    private final List<SpanCount> overKeys = forEachDatabase(PartitionRule.SLOT);
     private volatile @Nullable PartitionShape shape;
     private volatile @Nullable Layout followed;
 
     /** The programs of one database that the same rule would keep together. */
-    private static final class Spans {
+    private static final class SpanCount {
         final PartitionRule remedy;
         final LongAdder count = new LongAdder();
         final AtomicBoolean hasInformed = new AtomicBoolean();
         final AtomicBoolean hasWarned = new AtomicBoolean();
         volatile long lastNanos;
 
-        Spans(PartitionRule remedy) {
+        SpanCount(PartitionRule remedy) {
             this.remedy = remedy;
         }
     }
@@ -56,8 +56,8 @@ public final class SpanTally {
         this.clock = clock;
     }
 
-    private static List<Spans> forEachDatabase(PartitionRule remedy) {
-        return Stream.generate(() -> new Spans(remedy))
+    private static List<SpanCount> forEachDatabase(PartitionRule remedy) {
+        return Stream.generate(() -> new SpanCount(remedy))
                 .limit(DatabaseKeys.COUNT)
                 .toList();
     }
@@ -77,7 +77,7 @@ public final class SpanTally {
     /** A writing program has ended. A name can come several times. */
     public void ran(int database, Iterable<Bytes> names) {
         PartitionShape now = shape;
-        Spans spans = now == null || !now.divides(database)
+        SpanCount spans = now == null || !now.divides(database)
                 ? null
                 : spansOf(database, now.rules().of(database), names);
         if (now == null || spans == null) {
@@ -92,7 +92,7 @@ public final class SpanTally {
         }
     }
 
-    private @Nullable Spans spansOf(int database, PartitionRule rule, Iterable<Bytes> names) {
+    private @Nullable SpanCount spansOf(int database, PartitionRule rule, Iterable<Bytes> names) {
         Bytes first = null;
         int slot = -1;
         for (Bytes name : names) {
@@ -131,7 +131,7 @@ public final class SpanTally {
                 .build();
     }
 
-    private List<Integer> recentIn(List<Spans> all) {
+    private List<Integer> recentIn(List<SpanCount> all) {
         long nowNanos = clock.monotonicNanos();
         return IntStream.range(0, all.size())
                 .filter(database ->
