@@ -9,9 +9,12 @@ import io.dotkv.cluster.api.state.ClusterState;
 import io.dotkv.cluster.api.state.LayoutPlan;
 import io.dotkv.cluster.api.state.MemberRole;
 import io.dotkv.kernel.Actor;
+import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.PartitionRules;
 import io.dotkv.kernel.ports.RandomSource;
+import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.simulated.SimulatedTime;
 import io.dotkv.kernel.simulated.SimulatedTime.SimulatedProcess;
 import io.dotkv.replication.api.AppliedWrite;
@@ -38,6 +41,7 @@ import io.dotkv.simulation.machine.SimulatedDisk;
 import io.dotkv.simulation.machine.SimulatedEngine;
 import io.dotkv.simulation.machine.SimulatedNode;
 import io.dotkv.simulation.machine.SimulationContext;
+import io.dotkv.simulation.workload.RuleClients;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.StampedWrite;
 import io.dotkv.storage.local.StorageSettings;
@@ -62,6 +66,7 @@ public final class World implements SimulationContext {
     private final Trace trace;
     private final NodeNetwork network;
     private final History history;
+    private final PartitionRules firstRules;
     private final List<SimulatedNode> nodes = new ArrayList<>();
     private final Map<NodeId, SimulatedNode> byId = new HashMap<>();
 
@@ -81,10 +86,25 @@ public final class World implements SimulationContext {
         this.trace = new Trace(time, options.trace());
         this.network = new NodeNetwork(time, random.fork(), trace, shape.weather());
         this.history = new History(shape.partitions(), shape.losses(), time::monotonicNanos);
+        this.firstRules = options.rules() ? drawRules(new SeededRandom(~seed)) : PartitionRules.BY_KEY;
+        history.follow(firstRules);
         this.invariants = new InvariantMonitor(history, shape, trace);
         addNodes(options.engine());
         lateNodes().forEach(SimulatedNode::withhold);
         this.operator = shape.members().isNone() ? Optional.empty() : Optional.of(new Operator(this));
+    }
+
+    private static PartitionRules drawRules(RandomSource own) {
+        PartitionRules rules = PartitionRules.BY_KEY;
+        for (int database = 0; database < DatabaseKeys.COUNT; database++) {
+            rules = rules.with(database, RuleClients.anyRule(own));
+        }
+        return rules;
+    }
+
+    @Override
+    public PartitionRules firstRules() {
+        return firstRules;
     }
 
     private void addNodes(SimulatedEngine engine) {
@@ -364,6 +384,7 @@ public final class World implements SimulationContext {
             boolean isMove =
                     newest != null && layout.version() > newest.layout().version();
             newest = state;
+            history.follow(layout.rules());
             state.regions().givenUp().stream()
                     .flatMap(region -> nodesIn(region).stream())
                     .forEach(node -> {
