@@ -66,7 +66,7 @@ public final class World implements SimulationContext {
     private final Trace trace;
     private final NodeNetwork network;
     private final History history;
-    private final PartitionRules firstRules;
+    private PartitionRules firstRules;
     private final List<SimulatedNode> nodes = new ArrayList<>();
     private final Map<NodeId, SimulatedNode> byId = new HashMap<>();
 
@@ -106,6 +106,9 @@ public final class World implements SimulationContext {
     public PartitionRules firstRules() {
         return firstRules;
     }
+
+/** Sets the rules with which the cluster forms. Call it before a node starts. */
+void formWith(PartitionRules rules) { firstRules = rules; history.follow(rules); }
 
     private void addNodes(SimulatedEngine engine) {
         for (RegionProfile.Site site : shape.regions().sites()) {

@@ -1,4 +1,6 @@
 package io.dotkv.simulation;
+import io.dotkv.kernel.PartitionRules;
+import io.dotkv.kernel.PartitionRule;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -44,17 +46,11 @@ final class LoadedCluster implements AutoCloseable {
     private long answered;
 
     LoadedCluster(int nodes, int partitions) {
-        RunOptions options = new RunOptions(
-                OptionalInt.empty(),
-                false,
-                FaultHooks.NONE,
-                Optional.of(this::count),
-                RunOptions.Workload.BASIC,
-                SimulatedEngine.MODEL,
-                false);
+        RunOptions options = RunOptions.defaults().withTrace(this::count);
         world = new World(
                 1, new SeededRandom(1), SimulatedCluster.Setup.of(nodes).profile(partitions), options);
-        world.founders().forEach(SimulatedNode::start);
+        world.formWith(PartitionRules.all(PartitionRule.SLOT));
+world.founders().forEach(SimulatedNode::start);
         until(World.SECOND, () -> WorldDriver.haveSettled(world.founders()));
         for (int tag = 0; keys.size() < partitions; tag++) {
             Key key = Key.of("{" + tag + "}:count");

@@ -55,7 +55,7 @@ final class ServerSurvey {
         address.masterName().ifPresent(name -> usage.masters.add(name));
         CommandRules rules = new CommandRules(usage);
         calls.forEach(rules::called);
-        usage.runsPrograms = RuleAdvice.PROGRAMS.stream().anyMatch(calls::containsKey);
+        usage.runsPrograms = calls.keySet().stream().anyMatch(RuleAdvice.PROGRAMS::contains);
         libraries.forEach(rules::library);
         modules.forEach(rules::module);
         hidden.forEach(what -> usage.notes.add(Topic.UNREADABLE, "the server does not tell " + what + "."));

@@ -63,7 +63,7 @@ final class StorageDescriber {
 
     static List<DatabaseSize> databases(StorageState state, Engine engine, long wallMillis) {
         return DatabaseSample.of(
-                engine, wholePartitions(state), state.assignment().partitioning(), wallMillis);
+                engine, wholePartitions(state), state.assignment().partitions(), wallMillis);
     }
 
     private static double keysPerPartition(StorageState state, Engine engine) {

@@ -1,4 +1,5 @@
 package io.dotkv.telemetry.activity;
+import java.util.Objects;
 
 import io.dotkv.cluster.api.Agreement;
 import io.dotkv.cluster.api.layout.Layout;
@@ -64,7 +65,7 @@ public final class SpanTally {
 
     /** Nothing is counted before the first call. One call at a time. */
     public void follow(Agreement agreed) {
-        if (!agreed.layout().equals(followed)) {
+        if (!Objects.equals(agreed.layout(), followed)) {
             followed = agreed.layout();
             follow(PartitionShape.of(agreed));
         }
@@ -96,7 +97,7 @@ public final class SpanTally {
         Bytes first = null;
         int slot = -1;
         for (Bytes name : names) {
-            if (name.equals(first) || name.startsWith(Key.RESERVED)) {
+            if (Objects.equals(name, first) || name.startsWith(Key.RESERVED)) {
                 continue;
             }
             if (first == null) {

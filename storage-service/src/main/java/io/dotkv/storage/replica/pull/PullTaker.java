@@ -1,4 +1,6 @@
 package io.dotkv.storage.replica.pull;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.DotSet;
@@ -21,6 +23,8 @@ public final class PullTaker {
     /** A small message can delete large rows, and a batch holds those in memory. */
     private static final long STAGED_BYTES = 4 << 20;
 
+private static final int MANY_GAPS = Integer.getInteger("gaps", 512);
+
     private final Applier applier;
     private final EventLog log;
     private final CatchUp catchUp;
@@ -35,7 +39,7 @@ public final class PullTaker {
         /** The row as of the last staged change. */
         Row row(Key key) throws DamagedRowException;
 
-        /** Runs work that applies at most one delta for each key of a range, in which only these keys have a row. */
+        /** Runs work that applies at most one delta for each key of a range, in which only these keys can have a row. */
         void inRange(Set<Key> present, Runnable work);
 
         /** Grows by the bytes of each row that is staged, as it was and as it will be. */
@@ -88,17 +92,23 @@ public final class PullTaker {
     public int takeRows(PullMessage.Rows rows, Consumer<PullMessage.Rows> later) throws DamagedRowException {
         catchUp.tookRows();
         Joining joining = new Joining(rows.bare());
-        List<Delta> deltas = rows.deltas();
-        long mostBytes = applier.stagedBytes() + STAGED_BYTES;
-        int taken = 0;
-        while (taken < deltas.size() && applier.stagedBytes() < mostBytes) {
-            joining.join(deltas.get(taken++));
-        }
-        if (taken < deltas.size()) {
-            later.accept(rows.with(deltas.subList(taken, deltas.size()), Optional.empty()));
-        }
-        return joining.finish();
-    }
+        Set<Key> keys = isScattered(log.clock()) ? rows.deltas().stream().map(Delta::key).collect(Collectors.toSet()) : Set.of();
+if (keys.size() == rows.deltas().size()) { applier.inRange(keys, () -> joinFirst(rows, joining, later)); } else { joinFirst(rows, joining, later); }
+return joining.finish(); }
+
+/**
+     * A row comes for its oldest missing event, and brings its newest. So a long answer from the log leaves a gap for
+     * each key that was written again, and the events of a message must enter the clock together, as those of a range.
+     */
+private static boolean isScattered(DotSet clock) {
+ return IntStream.range(0, clock.actorCount()).map(clock::boundCount).sum() / 2 >= MANY_GAPS; }
+
+private void joinFirst(PullMessage.Rows rows, Joining joining, Consumer<PullMessage.Rows> later) {
+List<Delta> deltas = rows.deltas();
+long mostBytes = applier.stagedBytes() + STAGED_BYTES;
+int taken = 0;
+while (taken < deltas.size() && applier.stagedBytes() < mostBytes) { joining.join(deltas.get(taken++)); }
+if (taken < deltas.size()) { later.accept(rows.with(deltas.subList(taken, deltas.size()), Optional.empty())); } }
 
     /** Takes the end of an answer; the number of events that were new. */
     public int take(PullMessage.End end) {

@@ -1,4 +1,5 @@
 package io.dotkv.storage.replica.retry;
+import java.util.LinkedHashSet;
 
 import io.dotkv.kernel.AttemptFacts;
 import io.dotkv.kernel.Delta;
@@ -53,7 +54,12 @@ public final class WriteIds {
     /** By full answer: the names of events that are still to come with its end. */
     private final LinkedHashMap<Long, List<IdentifiedWrite>> held = new LinkedHashMap<>();
 
-    private DotSet unknown;
+    /** The changes of {@link #unknown} by pulled rows. They are made together, because each copies the whole set. */
+private final Set<Dot> nowUnknown = new LinkedHashSet<>();
+
+private final Set<Dot> nowKnown = new LinkedHashSet<>();
+private boolean isPulled;
+private DotSet unknown;
     private DotSet stored;
     private int heldCount;
     private boolean isWaiting;
@@ -110,8 +116,7 @@ public final class WriteIds {
     }
 
     /** What comes now are rows that were pulled, or the names that follow the rows of a full answer. */
-    public void begin(PullMessage.Rows rows, DotSet clock) {
-        if (rows.whole().isEmpty()) {
+    public void begin(PullMessage.Rows rows, DotSet clock) { isPulled = true; if (rows.whole().isEmpty()) {
             rows.deltas().forEach(this::expectNamesOfAdditions);
         }
         for (IdentifiedWrite write : rows.names()) {
@@ -180,6 +185,7 @@ public final class WriteIds {
 
     /** It has been taken. */
     public void end() {
+if (isPulled) { isPulled = false; setUnknown(unknown.minus(DotSet.of(nowKnown)).union(DotSet.of(nowUnknown))); nowKnown.clear(); nowUnknown.clear(); }
         names.clear();
         facts.clear();
         unnamed.clear();
@@ -202,13 +208,13 @@ public final class WriteIds {
         if (name != null) {
             writes.learn(name, dot, key, facts.get(dot));
             boolean wasUnknown = unknown.contains(dot);
-            if (wasUnknown) {
+            if (wasUnknown && isPulled) { return nowKnown.add(dot); } else if (wasUnknown) {
                 setUnknown(unknown.minus(DotSet.of(dot)));
             }
             return wasUnknown;
         }
         if (isNew && unnamed.contains(dot)) {
-            setUnknown(unknown.with(dot));
+            if (isPulled) { nowUnknown.add(dot); } else { setUnknown(unknown.with(dot)); }
         }
         return false;
     }

@@ -5,12 +5,10 @@ import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.PartitionId;
-import io.dotkv.kernel.PartitionRule;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.encoding.Encoding;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.storage.api.DatabaseSize;
-import io.dotkv.storage.api.Partitioning;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.strict.KeySpace;
 import io.dotkv.storage.api.strict.Proposal;
@@ -31,8 +29,7 @@ public final class DatabaseSample {
     }
 
     /** The databases that have keys, scaled from the held partitions to all. Reads the disk. */
-    public static List<DatabaseSize> of(
-            Engine engine, List<PartitionId> held, Partitioning partitioning, long wallMillis) {
+    public static List<DatabaseSize> of(Engine engine, List<PartitionId> held, int partitions, long wallMillis) {
         boolean hasFurther =
                 KeySample.of(engine, held, DatabaseKeys.PREFIX, (_, _) -> {}).keys() > 0;
         List<DatabaseSize> sizes = new ArrayList<>();
@@ -41,12 +38,7 @@ public final class DatabaseSample {
             Bytes prefix = database == DatabaseSize.STRICT ? KeySpace.KEYS.prefix() : DatabaseKeys.prefix(database);
             long allRows = KeySample.of(engine, held, prefix, sample::add).keys();
             if (sample.keys > 0) {
-                boolean isOnePiece =
-                        database != DatabaseSize.STRICT && partitioning.rules().of(database) == PartitionRule.DATABASE;
-                double scale = (double) allRows
-                        / sample.rows
-                        * (isOnePiece ? held.size() : partitioning.partitions())
-                        / held.size();
+                double scale = (double) allRows / sample.rows * partitions / held.size();
                 sizes.add(new DatabaseSize(
                         database,
                         Math.round(sample.keys * scale),

@@ -62,7 +62,7 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
     private @Nullable OpenRange range;
 
     /**
-     * The range of keys of a full answer that is being joined. The events of the range enter the clock together, to
+     * The keys of a message of a pull that is being joined, as a range of a full answer. The events of the range enter the clock together, to
      * save work: rows come in order of key, so the clock has up to one gap for each row, and each change of the clock
      * copies all gaps.
      *
@@ -291,7 +291,7 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
     /** Stages the join of a delta with the present row, and returns the resulting row. */
     public Row join(Delta delta, Row before) {
         // What is covered is judged by the clock as it was before the delta's own events enter it.
-        DotSet cover = before.context().union(clock());
+        DotSet cover = coverFor(delta, before);
         Row joined = before.join(delta.leaves(), delta.context(), cover);
         if (delta.events().isEmpty() && !cover.containsAll(delta.context())) {
             // A read repair covers events that are missing here, and does not tell which of them were for its key. So
@@ -316,7 +316,16 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
         return after;
     }
 
-    /** Stages a write that begins at this replica, with its write id. Returns the row after the write. */
+    /**
+     * What the row and the clock cover. In a range, that union would copy all gaps of the clock. So it is left at the
+     * dots of the delta's leaves, which are all that the join of a delta with events asks about.
+     */
+private DotSet coverFor(Delta delta, Row before) {
+ if (range == null || delta.events().isEmpty() || before.context().isEmpty()) { return before.context().union(clock()); }
+ return before.context().union(DotSet.of(delta.leaves().stream().map(Leaf::dot).filter(clock()::contains).toList()));
+}
+
+/** Stages a write that begins at this replica, with its write id. Returns the row after the write. */
     public Row join(Delta delta, Row before, @Nullable WriteId name) {
         if (name != null) {
             writeIds.beginOwn(delta, name);
