@@ -2,6 +2,7 @@ package io.dotkv.telemetry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.commands.Reply;
 import io.dotkv.kernel.testkit.Ports;
 import io.dotkv.kernel.testkit.Until;
 import io.dotkv.launcher.RespClient;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -107,8 +109,11 @@ class GrowthAdviceTest {
         try (EmbeddedNode n1 = start("n1", "--compression=none");
                 RespClient redis = clientOf(n1, "n1")) {
             redis.call("SELECT", 2);
-            for (int key = 0; key < 100; key++) {
-                redis.call("SET", "k" + key, "v".repeat(1_000_000));
+            // RocksDB cannot tell to which partition larger values belong.
+            String value = "v".repeat(8_000);
+            for (int first = 0; first < 12_000; first += 100) {
+                IntStream.range(first, first + 100).forEach(key -> redis.send("SET", "k" + key, value));
+                assertThat(Stream.generate(redis::reply).limit(100)).containsOnly(Reply.OK);
             }
 
             awaitStatus(n1, "It holds all of database 2.");

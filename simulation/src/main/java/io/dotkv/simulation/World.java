@@ -107,8 +107,11 @@ public final class World implements SimulationContext {
         return firstRules;
     }
 
-/** Sets the rules with which the cluster forms. Call it before a node starts. */
-void formWith(PartitionRules rules) { firstRules = rules; history.follow(rules); }
+    /** Sets the rules with which the cluster forms. Call it before a node starts. */
+    void formWith(PartitionRules rules) {
+        firstRules = rules;
+        history.follow(rules);
+    }
 
     private void addNodes(SimulatedEngine engine) {
         for (RegionProfile.Site site : shape.regions().sites()) {

@@ -1,6 +1,4 @@
 package io.dotkv.simulation;
-import io.dotkv.kernel.PartitionRules;
-import io.dotkv.kernel.PartitionRule;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,18 +13,16 @@ import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.PartitionRule;
+import io.dotkv.kernel.PartitionRules;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.HomeCensus;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.RunCommands;
-import io.dotkv.simulation.machine.FaultHooks;
-import io.dotkv.simulation.machine.SimulatedEngine;
 import io.dotkv.simulation.machine.SimulatedNode;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -50,7 +46,7 @@ final class LoadedCluster implements AutoCloseable {
         world = new World(
                 1, new SeededRandom(1), SimulatedCluster.Setup.of(nodes).profile(partitions), options);
         world.formWith(PartitionRules.all(PartitionRule.SLOT));
-world.founders().forEach(SimulatedNode::start);
+        world.founders().forEach(SimulatedNode::start);
         until(World.SECOND, () -> WorldDriver.haveSettled(world.founders()));
         for (int tag = 0; keys.size() < partitions; tag++) {
             Key key = Key.of("{" + tag + "}:count");

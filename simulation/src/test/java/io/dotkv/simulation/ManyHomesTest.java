@@ -19,6 +19,9 @@ class ManyHomesTest {
     private static final int COMMANDS_PER_NODE = 1_000;
     private static final double TOLERANCE = 1.3;
 
+    /** A takeover waits for the lease that was renewed last, and leases are renewed at this interval. */
+    private static final long POLL_MILLIS = 250;
+
     /** The shares are those of the busiest node, against the mean. */
     private record Figures(
             double messages, double messageShare, double homeShare, long takeoverMillis, double laterHomeShare) {}
@@ -33,7 +36,7 @@ class ManyHomesTest {
 
         assertThat(larger).allSatisfy(many -> {
             assertThat(many.messages).isLessThan(TOLERANCE * three.messages);
-            assertThat((double) many.takeoverMillis).isLessThan(TOLERANCE * three.takeoverMillis);
+            assertThat(many.takeoverMillis).isLessThan(three.takeoverMillis + POLL_MILLIS);
             assertThat(List.of(many.messageShare, many.homeShare, many.laterHomeShare))
                     .allMatch(share -> share <= TOLERANCE);
         });

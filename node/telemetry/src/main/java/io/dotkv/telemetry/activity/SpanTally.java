@@ -1,5 +1,4 @@
 package io.dotkv.telemetry.activity;
-import java.util.Objects;
 
 import io.dotkv.cluster.api.Agreement;
 import io.dotkv.cluster.api.layout.Layout;
@@ -11,6 +10,7 @@ import io.dotkv.kernel.RedisSlots;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.proto.node.v1.RequestCounts;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;

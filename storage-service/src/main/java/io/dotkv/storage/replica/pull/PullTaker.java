@@ -1,7 +1,7 @@
 package io.dotkv.storage.replica.pull;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
+import com.google.common.collect.Comparators;
+import com.google.common.collect.Lists;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
@@ -11,11 +11,13 @@ import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.store.EventLog;
 import io.dotkv.storage.replica.store.RetiredActors;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Applies the messages of pulls to a replica. One thread. */
@@ -23,7 +25,7 @@ public final class PullTaker {
     /** A small message can delete large rows, and a batch holds those in memory. */
     private static final long STAGED_BYTES = 4 << 20;
 
-private static final int MANY_GAPS = Integer.getInteger("gaps", 512);
+    private static final int MANY_GAPS = 512;
 
     private final Applier applier;
     private final EventLog log;
@@ -39,7 +41,9 @@ private static final int MANY_GAPS = Integer.getInteger("gaps", 512);
         /** The row as of the last staged change. */
         Row row(Key key) throws DamagedRowException;
 
-        /** Runs work that applies at most one delta for each key of a range, in which only these keys can have a row. */
+        /**
+         * Runs work that applies at most one delta for each key of a range, in which only these keys can have a row.
+         */
         void inRange(Set<Key> present, Runnable work);
 
         /** Grows by the bytes of each row that is staged, as it was and as it will be. */
@@ -92,23 +96,34 @@ private static final int MANY_GAPS = Integer.getInteger("gaps", 512);
     public int takeRows(PullMessage.Rows rows, Consumer<PullMessage.Rows> later) throws DamagedRowException {
         catchUp.tookRows();
         Joining joining = new Joining(rows.bare());
-        Set<Key> keys = isScattered(log.clock()) ? rows.deltas().stream().map(Delta::key).collect(Collectors.toSet()) : Set.of();
-if (keys.size() == rows.deltas().size()) { applier.inRange(keys, () -> joinFirst(rows, joining, later)); } else { joinFirst(rows, joining, later); }
-return joining.finish(); }
+        List<Key> keys = Lists.transform(rows.deltas(), Delta::key);
+        if (isScattered(log.clock()) && Comparators.isInStrictOrder(keys, Comparator.naturalOrder())) {
+            applier.inRange(new HashSet<>(keys), () -> joinFirst(rows, joining, later));
+        } else {
+            joinFirst(rows, joining, later);
+        }
+        return joining.finish();
+    }
 
-/**
+    /**
      * A row comes for its oldest missing event, and brings its newest. So a long answer from the log leaves a gap for
      * each key that was written again, and the events of a message must enter the clock together, as those of a range.
      */
-private static boolean isScattered(DotSet clock) {
- return IntStream.range(0, clock.actorCount()).map(clock::boundCount).sum() / 2 >= MANY_GAPS; }
+    private static boolean isScattered(DotSet clock) {
+        return IntStream.range(0, clock.actorCount()).map(clock::boundCount).sum() / 2 >= MANY_GAPS;
+    }
 
-private void joinFirst(PullMessage.Rows rows, Joining joining, Consumer<PullMessage.Rows> later) {
-List<Delta> deltas = rows.deltas();
-long mostBytes = applier.stagedBytes() + STAGED_BYTES;
-int taken = 0;
-while (taken < deltas.size() && applier.stagedBytes() < mostBytes) { joining.join(deltas.get(taken++)); }
-if (taken < deltas.size()) { later.accept(rows.with(deltas.subList(taken, deltas.size()), Optional.empty())); } }
+    private void joinFirst(PullMessage.Rows rows, Joining joining, Consumer<PullMessage.Rows> later) {
+        List<Delta> deltas = rows.deltas();
+        long mostBytes = applier.stagedBytes() + STAGED_BYTES;
+        int taken = 0;
+        while (taken < deltas.size() && applier.stagedBytes() < mostBytes) {
+            joining.join(deltas.get(taken++));
+        }
+        if (taken < deltas.size()) {
+            later.accept(rows.with(deltas.subList(taken, deltas.size()), Optional.empty()));
+        }
+    }
 
     /** Takes the end of an answer; the number of events that were new. */
     public int take(PullMessage.End end) {

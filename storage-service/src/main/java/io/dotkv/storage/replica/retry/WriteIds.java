@@ -1,5 +1,4 @@
 package io.dotkv.storage.replica.retry;
-import java.util.LinkedHashSet;
 
 import io.dotkv.kernel.AttemptFacts;
 import io.dotkv.kernel.Delta;
@@ -18,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -55,11 +55,11 @@ public final class WriteIds {
     private final LinkedHashMap<Long, List<IdentifiedWrite>> held = new LinkedHashMap<>();
 
     /** The changes of {@link #unknown} by pulled rows. They are made together, because each copies the whole set. */
-private final Set<Dot> nowUnknown = new LinkedHashSet<>();
+    private final Set<Dot> nowUnknown = new LinkedHashSet<>();
 
-private final Set<Dot> nowKnown = new LinkedHashSet<>();
-private boolean isPulled;
-private DotSet unknown;
+    private final Set<Dot> nowKnown = new LinkedHashSet<>();
+    private boolean isPulled;
+    private DotSet unknown;
     private DotSet stored;
     private int heldCount;
     private boolean isWaiting;
@@ -116,7 +116,9 @@ private DotSet unknown;
     }
 
     /** What comes now are rows that were pulled, or the names that follow the rows of a full answer. */
-    public void begin(PullMessage.Rows rows, DotSet clock) { isPulled = true; if (rows.whole().isEmpty()) {
+    public void begin(PullMessage.Rows rows, DotSet clock) {
+        isPulled = true;
+        if (rows.whole().isEmpty()) {
             rows.deltas().forEach(this::expectNamesOfAdditions);
         }
         for (IdentifiedWrite write : rows.names()) {
@@ -185,7 +187,12 @@ private DotSet unknown;
 
     /** It has been taken. */
     public void end() {
-if (isPulled) { isPulled = false; setUnknown(unknown.minus(DotSet.of(nowKnown)).union(DotSet.of(nowUnknown))); nowKnown.clear(); nowUnknown.clear(); }
+        if (isPulled) {
+            isPulled = false;
+            setUnknown(unknown.minus(DotSet.of(nowKnown)).union(DotSet.of(nowUnknown)));
+            nowKnown.clear();
+            nowUnknown.clear();
+        }
         names.clear();
         facts.clear();
         unnamed.clear();
@@ -208,13 +215,19 @@ if (isPulled) { isPulled = false; setUnknown(unknown.minus(DotSet.of(nowKnown)).
         if (name != null) {
             writes.learn(name, dot, key, facts.get(dot));
             boolean wasUnknown = unknown.contains(dot);
-            if (wasUnknown && isPulled) { return nowKnown.add(dot); } else if (wasUnknown) {
+            if (wasUnknown && isPulled) {
+                return nowKnown.add(dot);
+            } else if (wasUnknown) {
                 setUnknown(unknown.minus(DotSet.of(dot)));
             }
             return wasUnknown;
         }
         if (isNew && unnamed.contains(dot)) {
-            if (isPulled) { nowUnknown.add(dot); } else { setUnknown(unknown.with(dot)); }
+            if (isPulled) {
+                nowUnknown.add(dot);
+            } else {
+                setUnknown(unknown.with(dot));
+            }
         }
         return false;
     }

@@ -62,9 +62,9 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
     private @Nullable OpenRange range;
 
     /**
-     * The keys of a message of a pull that is being joined, as a range of a full answer. The events of the range enter the clock together, to
-     * save work: rows come in order of key, so the clock has up to one gap for each row, and each change of the clock
-     * copies all gaps.
+     * The keys of a message of a pull that is being joined, as a range of a full answer. The events of the range enter
+     * the clock together, to save work: rows come in order of key, so the clock has up to one gap for each row, and
+     * each change of the clock copies all gaps.
      *
      * @param present the keys that had a row before
      */
@@ -320,12 +320,18 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
      * What the row and the clock cover. In a range, that union would copy all gaps of the clock. So it is left at the
      * dots of the delta's leaves, which are all that the join of a delta with events asks about.
      */
-private DotSet coverFor(Delta delta, Row before) {
- if (range == null || delta.events().isEmpty() || before.context().isEmpty()) { return before.context().union(clock()); }
- return before.context().union(DotSet.of(delta.leaves().stream().map(Leaf::dot).filter(clock()::contains).toList()));
-}
+    private DotSet coverFor(Delta delta, Row before) {
+        if (range == null || delta.events().isEmpty() || before.context().isEmpty()) {
+            return before.context().union(clock());
+        }
+        return before.context()
+                .union(DotSet.of(delta.leaves().stream()
+                        .map(Leaf::dot)
+                        .filter(clock()::contains)
+                        .toList()));
+    }
 
-/** Stages a write that begins at this replica, with its write id. Returns the row after the write. */
+    /** Stages a write that begins at this replica, with its write id. Returns the row after the write. */
     public Row join(Delta delta, Row before, @Nullable WriteId name) {
         if (name != null) {
             writeIds.beginOwn(delta, name);
