@@ -96,8 +96,7 @@ final class PrecheckTest {
                             "--redis-strict-database 14",
                             "--redis-maxmemory-policy 0=allkeys-lfu,1=allkeys-lfu,15=allkeys-lfu",
                             "--redis-maxmemory 0=172mb,1=427mb,15=427mb",
-                            "--max-value-bytes 2097152",
-                            "--partition-by 0=slot,1=slot,15=slot");
+                            "--max-value-bytes 2097152");
             precheck(6, "redis://:hunter22@127.0.0.1:" + server.port());
             precheck(2, "redis:/:hunter2@127.0.0.1");
         }
@@ -129,10 +128,10 @@ final class PrecheckTest {
 
             assertThat(precheck(0, url, "-oraw").out())
                     .isEqualTo(precheck(0, folder.resolve("dump.rdb"), "-oraw").out())
-                    .isEqualTo("--partition-by 0=slot,2=database,3=slot,4=key\n");
+                    .isEqualTo("--partition-by 2=database,4=key\n");
             valkey.call("EVAL", "return 1", 0);
             assertThat(precheck(0, url).out())
-                    .contains("2=database, because it has a job queue", "0=slot,2=database,3=database,4=key");
+                    .contains("2=database, because it has a job queue", "2=database,3=database,4=key");
         }
         Path ofCluster = Files.writeString(folder.resolve("cluster.conf"), "cluster-enabled yes");
         assertThat(texts(precheck(0, folder.resolve("dump.rdb"), "--config", ofCluster, "-ojson"), "rules"))

@@ -64,18 +64,7 @@ public record DatabaseAdmin(Cluster cluster) {
                         ClusterAdmin.agreementOf(after).state().settings().revision()));
     }
 
-    /** With regions, fails unless all databases are partitioned by key, as the tools of 1.2.0 assume. */
-    public CompletionStage<Void> requireByKey() {
-        return cluster.view().thenAccept(view -> {
-            ClusterState state = ClusterAdmin.agreementOf(view).state();
-            if (state.regions().isOn() && !state.layout().rules().equals(PartitionRules.BY_KEY)) {
-                throw ClusterAdmin.refused(
-                        StateChange.Refusal.UNFIT,
-                        "not all databases are partitioned by key, so an older client would not find the lost writes. "
-                                + "Use the command line of the nodes' release, or set knows_rules");
-            }
-        });
-    }
+    
 
     /** A handover that a member cannot join would only close the database until its abort. */
     static DatabaseChange beginning(ClusterView view, int database, String region) {

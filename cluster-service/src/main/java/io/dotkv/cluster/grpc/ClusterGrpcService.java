@@ -190,13 +190,7 @@ public final class ClusterGrpcService extends ClusterServiceImplBase {
 
     @Override
     public void giveUpRegion(GiveUpRegionRequest request, StreamObserver<GiveUpRegionResponse> out) {
-        Supplier<CompletionStage<GiveUpPlan>> giveUp = () -> admin.giveUp(request.getRegion(), request.getConfirm());
-        calls.unary(
-                out,
-                () -> request.getKnowsRules()
-                        ? giveUp.get()
-                        : new DatabaseAdmin(cluster).requireByKey().thenCompose(_ -> giveUp.get()),
-                RegionCodec::encode);
+        calls.unary(out, () -> admin.giveUp(request.getRegion(), request.getConfirm()), RegionCodec::encode);
     }
 
     @Override

@@ -153,7 +153,7 @@ final class RedisServices {
 
         this.sentinel = new LocalSentinel(layers.bus(), port, facts, choice.sentinel(), ports.watches());
         ConnectionCommands.addTo(commands, port, facts, parameters(facts, events), observation, sentinel);
-        sessions.redirection(new ClusterModeCommand(sentinel, facts));
+        sessions.redirection(new ClusterModeCommand(sentinel, facts, port));
         this.shard = new LocalShard(shardPorts(ports, home, sentinel), layers.bus());
         var _ = layers.members().watch(view -> {
             observation.follow(view);

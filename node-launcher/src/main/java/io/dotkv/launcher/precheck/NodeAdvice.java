@@ -75,13 +75,9 @@ final class NodeAdvice {
         return databases.stream().map(number -> RuleAdvice.of(number, usage)).toList();
     }
 
-    /** Each database is named, because the default depends on other options. */
-    private void adviseOnRules() {
-        if (!databases.isEmpty()) {
-            options.add(rules().stream()
-                    .map(RuleAdvice::assignment)
-                    .collect(Collectors.joining(",", "--partition-by ", "")));
-        }
+    /** The rule by slot is the default of a node with a Redis port. */
+private void adviseOnRules() { String others = rules().stream().filter(advice -> advice.rule() != PartitionRule.SLOT).map(RuleAdvice::assignment).collect(Collectors.joining(","));
+if (!others.isEmpty()) { options.add("--partition-by " + others); }
     }
 
     /** Each is a line of a file of options, and can also be typed at a shell. */

@@ -56,7 +56,7 @@ public final class Backups {
             Agreement agreement = Objects.requireNonNull(port.topology().get()).agreement();
             long versions = (agreement.state().version() + SPARE_EPOCHS) * Group.VERSIONS_OF_EPOCH;
             return Result.done(
-                    new Source(agreement.clusterId(), agreement.layout().partitions(), offset + versions));
+                    new Source(agreement.clusterId(), agreement.layout().partitions(), offset + versions, agreement.layout().ruleState().lastChange()));
         });
     }
 

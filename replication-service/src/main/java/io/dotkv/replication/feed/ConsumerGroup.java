@@ -110,8 +110,8 @@ public record ConsumerGroup(Group keys) {
         if (taken.isEmpty()) {
             return Optional.empty();
         }
-        SortedMap<PartitionId, FeedPosition> positions = positions();
-        positions.putAll(taken);
+        // A single key has one partition, which changes with the rule of its database.
+SortedMap<PartitionId, FeedPosition> positions = watched().filter(FeedFilter::isExact).isPresent() ? new TreeMap<>() : positions(); positions.putAll(taken);
         return Optional.of(new Transaction(
                 List.of(unchanged(FILTER), unchanged(POSITIONS)),
                 List.of(

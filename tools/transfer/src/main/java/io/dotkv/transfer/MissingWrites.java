@@ -27,7 +27,10 @@ record MissingWrites(ReplicaClocks clocks) {
         }
     }
 
-    /** Whether the row of a key, or an element of its large collection, has such a value. */
+    /** With the rules of partitioning under which a node has stored its rows. A node without that call has no rules. */
+MissingWrites at(DotKv db) { try { return new MissingWrites(clocks.partitionedAs(db.admin().cluster().databases())); } catch (DotKvException failure) { if (failure.code() != ErrorCode.UNIMPLEMENTED) { throw failure; } return this; } }
+
+/** Whether the row of a key, or an element of its large collection, has such a value. */
     boolean isIn(StoredRow row, boolean hasLargeCollection, LocalScan scan) {
         if (isIn(row.key(), row)) {
             return true;

@@ -20,10 +20,10 @@ import java.util.Optional;
 /**
  * {@code CLUSTER} and {@code MOVED} of a node in cluster mode, in which the node presents itself to clients as a member
  * of a Redis Cluster. A client is shown one <i>primary</i> with all slots, and the other nodes as its replicas. The
- * {@link LocalSentinel} tells which nodes of this region serve Redis clients at present, the <i>candidates</i>. On
- * the shard port, the {@link ShardClient} names the nodes instead. Any thread.
+ * {@link LocalSentinel} tells which nodes of this region serve Redis clients at present, the <i>candidates</i>. If
+ * the node has a shard port, both ports name the shard ports instead. Any thread.
  */
-public record ClusterModeCommand(LocalSentinel sentinel, NodeFacts node) implements Redirection {
+public record ClusterModeCommand(LocalSentinel sentinel, NodeFacts node, RedisPort port) implements Redirection {
 
     Subcommands subcommands() {
         Subcommands all = new Subcommands("cluster");
@@ -100,10 +100,7 @@ public record ClusterModeCommand(LocalSentinel sentinel, NodeFacts node) impleme
                 .orElseThrow(() -> new CommandException("CLUSTERDOWN This node knows of no node that serves."));
     }
 
-    private Optional<ShardReplies> knownTo(ClientConnection client) {
-        if (client.session().share() instanceof ShardClient shard) {
-            return shard.replies();
-        }
+    private Optional<ShardReplies> knownTo(ClientConnection client) { Optional<LocalShard> shard = port.shard(); if (shard.isPresent()) { return shard.get().connect(HostPort.parse(client.localAddress()).host()).replies(); }
         Answer answer = sentinel.ask(List.of());
         return answer.candidates().isEmpty() ? Optional.empty() : Optional.of(replies(client, answer));
     }

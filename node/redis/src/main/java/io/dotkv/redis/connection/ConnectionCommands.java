@@ -69,7 +69,7 @@ public final class ConnectionCommands {
         modules.add("LIST", 0, 0, (_, _) -> Reply.array(List.of()));
         TimingCommands timing = new TimingCommands(observation.slow, observation.spikes, observation.statistics);
         SentinelCommand sentinel = new SentinelCommand(local);
-        ClusterModeCommand cluster = new ClusterModeCommand(local, node);
+        ClusterModeCommand cluster = new ClusterModeCommand(local, node, port);
         List.of(
                         CommandSpec.local(
                                 "client", -2, new ClientCommand(port).subcommands(observation, sentinel), NO_SCRIPT),

@@ -30,7 +30,7 @@ public final class RedisPort implements SidePort.Protocol {
     private final NodeSecurity security;
     private final Room room;
     private final PortStatistics statistics = new PortStatistics();
-    private final AtomicLong ids = new AtomicLong();
+    private final AtomicLong ids = new AtomicLong(); private volatile @Nullable LocalShard openShard;
 
     /** Each set belongs to its loop. */
     private final Map<EventLoop, Set<ClientConnection>> open = new ConcurrentHashMap<>();
@@ -57,9 +57,10 @@ public final class RedisPort implements SidePort.Protocol {
     }
 
     /** The protocol of the shard port. Its connections share the logins, limits and figures of this one. */
-    public SidePort.Protocol asShard(LocalShard shard) {
-        return connection -> new ClientConnection(this, connection, ids.incrementAndGet(), shard);
-    }
+    public SidePort.Protocol asShard(LocalShard shard) { openShard = shard; return connection -> new ClientConnection(this, connection, ids.incrementAndGet(), shard); }
+
+/** Empty unless the node has a shard port. */
+public Optional<LocalShard> shard() { return Optional.ofNullable(openShard); }
 
     public PortStatistics statistics() {
         return statistics;

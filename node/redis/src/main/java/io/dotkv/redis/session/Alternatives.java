@@ -20,7 +20,7 @@ public final class Alternatives {
             restore-asking: Use RESTORE, since every node takes every key.
             clusterscan: Use SCAN, which lists the keys of all nodes.
             asking cluster: Every node takes every key. Use --redis-cluster for clients in cluster mode, and `dotkv cluster` to manage nodes.
-            cluster|countkeysinslot cluster|getkeysinslot: Keys are not stored by slots. Use SCAN or DBSIZE, which cover all slots.
+            cluster|countkeysinslot cluster|getkeysinslot: Keys are not indexed by slots. Use SCAN or DBSIZE, which cover all slots.
             replicaof slaveof: Use `dotkv import` to copy a Redis, and `dotkv node --seeds` to add a node.
             sync psync replconf: Use `dotkv watch` to follow changes, and `dotkv dump` to copy the data.
             failover: Every node takes writes. Use another node, or a Sentinel client that changes over by itself.

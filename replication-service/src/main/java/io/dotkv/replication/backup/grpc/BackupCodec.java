@@ -38,7 +38,7 @@ final class BackupCodec {
         return DescribeSourceResponse.newBuilder()
                 .setClusterId(source.clusterId())
                 .setPartitions(source.partitions())
-                .setTokenBound(source.tokenBound())
+                .setTokenBound(source.tokenBound()).setRulesVersion(source.rulesVersion())
                 .build();
     }
 

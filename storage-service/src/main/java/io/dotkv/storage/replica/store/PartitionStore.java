@@ -124,7 +124,7 @@ public final class PartitionStore {
                 if (dot.counter() <= known) {
                     found = log.seek(keys.log(actor, known + 1));
                 } else {
-                    logged.add(dot);
+                    if (!checkpoint.contains(dot)) { logged.add(dot); }
                     found = log.next();
                 }
             }

@@ -114,8 +114,7 @@ final class BackupWriter {
     }
 
     private StoredBackup create(Path root) throws IOException {
-        DescribeSourceResponse source =
-                calls.call(BackupServiceGrpc.getDescribeSourceMethod(), DescribeSourceRequest.getDefaultInstance());
+        DescribeSourceResponse source = describe();
         BackupStore store = BackupStore.open(root);
         // An incomplete backup must not stay above a new one: resumed later, its old rows would pass as the newest.
         int number = Math.max(store.newest() + 1, store.last());
@@ -129,7 +128,10 @@ final class BackupWriter {
         SnapshotWriter snapshots = new SnapshotWriter(calls, source.getClusterId(), parents);
         manifest.addAllPartitions(calls.forEach(
                 source.getPartitions(), PARTITIONS_AT_ONCE, partition -> partition(snapshots, folder, partition)));
-        policy().ifPresent(manifest::setPolicy);
+        if (describe().getRulesVersion() != manifest.getSource().getRulesVersion()) {
+throw new BackupException("a database has got another rule of partitioning since the backup began. Create a new backup, without --resume."); }
+// Older releases would not read a manifest with this field.
+manifest.getSourceBuilder().clearRulesVersion(); policy().ifPresent(manifest::setPolicy);
         manifest.setFormat(formatOf(manifest));
         String json = json(manifest.setFinished(Timestamps.now()));
         PendingFile.write(folder.resolve(BackupStore.CHECKSUM), BackupStore.checksumOf(json));
@@ -138,7 +140,9 @@ final class BackupWriter {
         return new StoredBackup(number, manifest.build());
     }
 
-    /** The lowest that holds the backup, so that as many versions as possible restore it. */
+    private DescribeSourceResponse describe() { return calls.call(BackupServiceGrpc.getDescribeSourceMethod(), DescribeSourceRequest.getDefaultInstance()); }
+
+/** The lowest that holds the backup, so that as many versions as possible restore it. */
     private static int formatOf(BackupManifest.Builder manifest) {
         boolean namesDatabases = manifest.getPolicy().getUsersList().stream()
                 .flatMap(user -> user.getGrantsList().stream())

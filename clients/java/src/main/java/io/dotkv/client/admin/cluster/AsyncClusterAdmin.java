@@ -329,7 +329,7 @@ public final class AsyncClusterAdmin {
     public CompletionStage<RegionLoss> planGiveUp(String region) {
         GiveUpRegionRequest request = GiveUpRegionRequest.newBuilder()
                 .setRegion(region)
-                .setKnowsRules(true)
+                
                 .build();
         return Stages.map(caller.call(Call.read(ClusterServiceGrpc.getGiveUpRegionMethod(), request)), RegionLoss::of);
     }
@@ -340,7 +340,7 @@ public final class AsyncClusterAdmin {
                 ClusterServiceGrpc.getGiveUpRegionMethod(),
                 GiveUpRegionRequest.newBuilder()
                         .setRegion(region)
-                        .setKnowsRules(true)
+                        
                         .setConfirm(true)
                         .build(),
                 RegionLoss::of);
