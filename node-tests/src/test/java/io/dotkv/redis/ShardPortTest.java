@@ -32,11 +32,17 @@ final class ShardPortTest {
     private static final String PORT = "--redis-shards=127.0.0.1:0";
 
     @Test
-void theFirstPortInClusterModeLeadsToTheShardPorts() { try (RedisNodes nodes = RedisNodes.start(1, PORT, "--redis-cluster")) { awaitShards(nodes, 1, 1);
+    void theFirstPortInClusterModeLeadsToTheShardPorts() {
+        try (RedisNodes nodes = RedisNodes.start(1, PORT, "--redis-cluster")) {
+            awaitShards(nodes, 1, 1);
 
-assertThat(call(nodes.node(0).redisPort(), "CLUSTER", "NODES")).asString().contains(":" + nodes.node(0).shardPort() + "@"); } }
+            assertThat(call(nodes.node(0).redisPort(), "CLUSTER", "NODES"))
+                    .asString()
+                    .contains(":" + nodes.node(0).shardPort() + "@");
+        }
+    }
 
-@Test
+    @Test
     void aClientThatFollowsTheSlotsHasNoCommandPassedOn() {
         try (RedisNodes nodes = RedisNodes.start(4, PORT, "--partition-by=0=slot")) {
             awaitShards(nodes, 4, 4);

@@ -4,7 +4,6 @@ import io.dotkv.cluster.api.Agreement;
 import io.dotkv.cluster.api.Cluster;
 import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.cluster.api.Member;
-import io.dotkv.cluster.api.state.ClusterState;
 import io.dotkv.cluster.api.state.DatabaseChange;
 import io.dotkv.cluster.api.state.DatabaseRegion;
 import io.dotkv.cluster.api.state.RegisteredMember;
@@ -13,7 +12,6 @@ import io.dotkv.cluster.api.state.StateChange;
 import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionRule;
-import io.dotkv.kernel.PartitionRules;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
@@ -63,8 +61,6 @@ public record DatabaseAdmin(Cluster cluster) {
                         least,
                         ClusterAdmin.agreementOf(after).state().settings().revision()));
     }
-
-    
 
     /** A handover that a member cannot join would only close the database until its abort. */
     static DatabaseChange beginning(ClusterView view, int database, String region) {

@@ -2,7 +2,6 @@ package io.dotkv.cluster.grpc;
 
 import io.dotkv.cluster.admin.ClusterAdmin;
 import io.dotkv.cluster.admin.DatabaseAdmin;
-import io.dotkv.cluster.admin.GiveUpPlan;
 import io.dotkv.cluster.api.Cluster;
 import io.dotkv.cluster.api.ClusterPeer;
 import io.dotkv.cluster.api.ClusterView;
@@ -66,7 +65,6 @@ import io.dotkv.wire.identity.Mismatches.Mismatch;
 import io.grpc.Channel;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Function;

@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.math.IntMath;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.client.data.DatabaseCodec;
+import io.dotkv.kernel.PartitionRule;
 import io.dotkv.launcher.precheck.Findings.Topic;
 import io.dotkv.redis.monitor.SlowCommands;
 import io.dotkv.redis.pubsub.EventLetters;
@@ -76,8 +77,14 @@ final class NodeAdvice {
     }
 
     /** The rule by slot is the default of a node with a Redis port. */
-private void adviseOnRules() { String others = rules().stream().filter(advice -> advice.rule() != PartitionRule.SLOT).map(RuleAdvice::assignment).collect(Collectors.joining(","));
-if (!others.isEmpty()) { options.add("--partition-by " + others); }
+    private void adviseOnRules() {
+        String others = rules().stream()
+                .filter(advice -> advice.rule() != PartitionRule.SLOT)
+                .map(RuleAdvice::assignment)
+                .collect(Collectors.joining(","));
+        if (!others.isEmpty()) {
+            options.add("--partition-by " + others);
+        }
     }
 
     /** Each is a line of a file of options, and can also be typed at a shell. */

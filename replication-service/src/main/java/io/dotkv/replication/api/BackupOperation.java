@@ -35,8 +35,11 @@ public sealed interface BackupOperation<R> extends Operation<R> {
      * @param tokenBound above its fencing tokens
      */
     record Source(String clusterId, int partitions, long tokenBound, long rulesVersion) {
-/** For a restore, which works under any rules of partitioning. */
-public Source(String clusterId, int partitions, long tokenBound) { this(clusterId, partitions, tokenBound, 0); } }
+        /** For a restore, which works under any rules of partitioning. */
+        public Source(String clusterId, int partitions, long tokenBound) {
+            this(clusterId, partitions, tokenBound, 0);
+        }
+    }
 
     /**
      * Passes all rows of a partition to a taker. They count only if the result is done.

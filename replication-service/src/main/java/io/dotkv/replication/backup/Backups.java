@@ -55,8 +55,11 @@ public final class Backups {
         return Result.then(tokenOffset(deadlineNanos), offset -> {
             Agreement agreement = Objects.requireNonNull(port.topology().get()).agreement();
             long versions = (agreement.state().version() + SPARE_EPOCHS) * Group.VERSIONS_OF_EPOCH;
-            return Result.done(
-                    new Source(agreement.clusterId(), agreement.layout().partitions(), offset + versions, agreement.layout().ruleState().lastChange()));
+            return Result.done(new Source(
+                    agreement.clusterId(),
+                    agreement.layout().partitions(),
+                    offset + versions,
+                    agreement.layout().ruleState().lastChange()));
         });
     }
 

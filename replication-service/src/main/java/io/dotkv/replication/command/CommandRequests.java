@@ -9,6 +9,7 @@ import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.PartitionRule;
 import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.replication.api.CommitCommands;
 import io.dotkv.replication.api.Consistency;
@@ -167,7 +168,11 @@ public final class CommandRequests {
                                 .orElse(held.getLast()))));
     }
 
-/** A database of one piece has a common latch of its own, so that its scripts need no other home. */
-private Key commonLatchOf(int database) { Topology topology = port.topology().get();
-return topology != null && topology.partitioning().rules().of(database) == PartitionRule.DATABASE ? DatabaseKeys.stored(database, COMMON) : COMMON; }
+    /** A database of one piece has a common latch of its own, so that its scripts need no other home. */
+    private Key commonLatchOf(int database) {
+        Topology topology = port.topology().get();
+        return topology != null && topology.partitioning().rules().of(database) == PartitionRule.DATABASE
+                ? DatabaseKeys.stored(database, COMMON)
+                : COMMON;
+    }
 }

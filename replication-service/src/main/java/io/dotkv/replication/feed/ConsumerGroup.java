@@ -111,7 +111,9 @@ public record ConsumerGroup(Group keys) {
             return Optional.empty();
         }
         // A single key has one partition, which changes with the rule of its database.
-SortedMap<PartitionId, FeedPosition> positions = watched().filter(FeedFilter::isExact).isPresent() ? new TreeMap<>() : positions(); positions.putAll(taken);
+        SortedMap<PartitionId, FeedPosition> positions =
+                watched().filter(FeedFilter::isExact).isPresent() ? new TreeMap<>() : positions();
+        positions.putAll(taken);
         return Optional.of(new Transaction(
                 List.of(unchanged(FILTER), unchanged(POSITIONS)),
                 List.of(

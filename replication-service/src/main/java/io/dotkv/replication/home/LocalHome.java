@@ -54,7 +54,7 @@ public final class LocalHome implements CommandHome, HomeReports {
 
     private static final List<Bytes> ANY_NAME = List.of(Bytes.utf8("any"));
 
-private final Cluster cluster;
+    private final Cluster cluster;
     private final Homes homes;
     private final DatabaseRouter router;
     private final ReplicationPorts ports;
@@ -122,9 +122,10 @@ private final Cluster cluster;
     }
 
     /** In a database of one piece, any key stands for all. */
-private List<Key> stored(int database, List<Bytes> names) { Topology under = topology.get();
-boolean isOnePiece = under != null && under.partitioning().rules().of(database) == PartitionRule.DATABASE;
-return Lists.transform(isOnePiece ? ANY_NAME : names, name -> new Key(DatabaseKeys.stored(database, name)));
+    private List<Key> stored(int database, List<Bytes> names) {
+        Topology under = topology.get();
+        boolean isOnePiece = under != null && under.partitioning().rules().of(database) == PartitionRule.DATABASE;
+        return Lists.transform(isOnePiece ? ANY_NAME : names, name -> new Key(DatabaseKeys.stored(database, name)));
     }
 
     private static PartitionId partitionOf(List<Key> keys, Topology under) {

@@ -186,7 +186,8 @@ public final class DumpCommand extends ConsoleCommand {
                     !writes.clocks()
                             .clusterId()
                             .equals(db.admin().cluster().info().clusterId()),
-                    "--missing-from: " + missingFrom + " is of another cluster than this node")); missing = missing.map(writes -> writes.at(db));
+                    "--missing-from: " + missingFrom + " is of another cluster than this node"));
+            missing = missing.map(writes -> writes.at(db));
             dump(db, Objects.requireNonNullElse(database, 0));
             if (database == null && !strict.isGiven()) {
                 dumpOthers(db);

@@ -2,8 +2,11 @@ package io.dotkv.transfer;
 
 import io.dotkv.cli.api.UsageException;
 import io.dotkv.cli.format.PageCursor;
+import io.dotkv.client.DotKv;
 import io.dotkv.client.admin.cluster.ReplicaClocks;
 import io.dotkv.client.admin.storage.StoredRow;
+import io.dotkv.client.call.DotKvException;
+import io.dotkv.client.call.ErrorCode;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.ElementRows;
@@ -28,9 +31,18 @@ record MissingWrites(ReplicaClocks clocks) {
     }
 
     /** With the rules of partitioning under which a node has stored its rows. A node without that call has no rules. */
-MissingWrites at(DotKv db) { try { return new MissingWrites(clocks.partitionedAs(db.admin().cluster().databases())); } catch (DotKvException failure) { if (failure.code() != ErrorCode.UNIMPLEMENTED) { throw failure; } return this; } }
+    MissingWrites at(DotKv db) {
+        try {
+            return new MissingWrites(clocks.partitionedAs(db.admin().cluster().databases()));
+        } catch (DotKvException failure) {
+            if (failure.code() != ErrorCode.UNIMPLEMENTED) {
+                throw failure;
+            }
+            return this;
+        }
+    }
 
-/** Whether the row of a key, or an element of its large collection, has such a value. */
+    /** Whether the row of a key, or an element of its large collection, has such a value. */
     boolean isIn(StoredRow row, boolean hasLargeCollection, LocalScan scan) {
         if (isIn(row.key(), row)) {
             return true;

@@ -97,9 +97,11 @@ public record RuleState(
     }
 
     /** The version of the first layout with the present rules; 0 if they have never changed. */
-public long lastChange() { return since.values().stream().reduce(0L, Math::max); }
+    public long lastChange() {
+        return since.values().stream().reduce(0L, Math::max);
+    }
 
-/** Whether any database has got another rule after the layout of this version. */
+    /** Whether any database has got another rule after the layout of this version. */
     public boolean hasChangedAfter(long version) {
         return since.values().stream().anyMatch(first -> first > version);
     }

@@ -10,9 +10,11 @@ import io.dotkv.redis.cluster.ClusterShard;
 import io.dotkv.redis.cluster.ShardReplies;
 import io.dotkv.redis.connection.LocalSentinel.Answer;
 import io.dotkv.redis.port.ClientConnection;
+import io.dotkv.redis.port.RedisPort;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.Redirection;
 import io.dotkv.redis.session.Session;
+import io.dotkv.redis.shard.LocalShard;
 import io.dotkv.redis.shard.ShardClient;
 import java.util.List;
 import java.util.Optional;
@@ -100,7 +102,13 @@ public record ClusterModeCommand(LocalSentinel sentinel, NodeFacts node, RedisPo
                 .orElseThrow(() -> new CommandException("CLUSTERDOWN This node knows of no node that serves."));
     }
 
-    private Optional<ShardReplies> knownTo(ClientConnection client) { Optional<LocalShard> shard = port.shard(); if (shard.isPresent()) { return shard.get().connect(HostPort.parse(client.localAddress()).host()).replies(); }
+    private Optional<ShardReplies> knownTo(ClientConnection client) {
+        Optional<LocalShard> shard = port.shard();
+        if (shard.isPresent()) {
+            return shard.get()
+                    .connect(HostPort.parse(client.localAddress()).host())
+                    .replies();
+        }
         Answer answer = sentinel.ask(List.of());
         return answer.candidates().isEmpty() ? Optional.empty() : Optional.of(replies(client, answer));
     }

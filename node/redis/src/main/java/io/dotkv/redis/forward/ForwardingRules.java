@@ -25,12 +25,15 @@ final class ForwardingRules {
     private ForwardingRules() {}
 
     /**
-     * Whether a connection's programs must run at its own node, because the connection covers only some slots, subscribes, monitors, or tracks
-     * the keys that they use.
+     * Whether a connection's programs must run at its own node, because the connection covers only some slots,
+     * subscribes, monitors, or tracks the keys that they use.
      */
     static boolean holdsPrograms(Session session) {
         ReadListener reads = session.reads();
-        return session.isSubscribed() || session.isMonitor() || !session.share().covered().isAll() || (reads != null && reads.followsCalls());
+        return session.isSubscribed()
+                || session.isMonitor()
+                || !session.share().covered().isAll()
+                || (reads != null && reads.followsCalls());
     }
 
     /** The requests that run a script or function. Null if the program cannot be forwarded. */

@@ -21,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** What the connections of the Redis port share, and the list of them. Any thread. */
 public final class RedisPort implements SidePort.Protocol {
@@ -30,7 +31,8 @@ public final class RedisPort implements SidePort.Protocol {
     private final NodeSecurity security;
     private final Room room;
     private final PortStatistics statistics = new PortStatistics();
-    private final AtomicLong ids = new AtomicLong(); private volatile @Nullable LocalShard openShard;
+    private final AtomicLong ids = new AtomicLong();
+    private volatile @Nullable LocalShard openShard;
 
     /** Each set belongs to its loop. */
     private final Map<EventLoop, Set<ClientConnection>> open = new ConcurrentHashMap<>();
@@ -57,10 +59,15 @@ public final class RedisPort implements SidePort.Protocol {
     }
 
     /** The protocol of the shard port. Its connections share the logins, limits and figures of this one. */
-    public SidePort.Protocol asShard(LocalShard shard) { openShard = shard; return connection -> new ClientConnection(this, connection, ids.incrementAndGet(), shard); }
+    public SidePort.Protocol asShard(LocalShard shard) {
+        openShard = shard;
+        return connection -> new ClientConnection(this, connection, ids.incrementAndGet(), shard);
+    }
 
-/** Empty unless the node has a shard port. */
-public Optional<LocalShard> shard() { return Optional.ofNullable(openShard); }
+    /** Empty unless the node has a shard port. */
+    public Optional<LocalShard> shard() {
+        return Optional.ofNullable(openShard);
+    }
 
     public PortStatistics statistics() {
         return statistics;

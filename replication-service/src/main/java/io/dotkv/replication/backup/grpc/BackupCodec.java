@@ -38,7 +38,8 @@ final class BackupCodec {
         return DescribeSourceResponse.newBuilder()
                 .setClusterId(source.clusterId())
                 .setPartitions(source.partitions())
-                .setTokenBound(source.tokenBound()).setRulesVersion(source.rulesVersion())
+                .setTokenBound(source.tokenBound())
+                .setRulesVersion(source.rulesVersion())
                 .build();
     }
 

@@ -124,7 +124,9 @@ public final class PartitionStore {
                 if (dot.counter() <= known) {
                     found = log.seek(keys.log(actor, known + 1));
                 } else {
-                    if (!checkpoint.contains(dot)) { logged.add(dot); }
+                    if (!checkpoint.contains(dot)) {
+                        logged.add(dot);
+                    }
                     found = log.next();
                 }
             }

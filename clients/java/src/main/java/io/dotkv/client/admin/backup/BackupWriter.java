@@ -129,9 +129,12 @@ final class BackupWriter {
         manifest.addAllPartitions(calls.forEach(
                 source.getPartitions(), PARTITIONS_AT_ONCE, partition -> partition(snapshots, folder, partition)));
         if (describe().getRulesVersion() != manifest.getSource().getRulesVersion()) {
-throw new BackupException("a database has got another rule of partitioning since the backup began. Create a new backup, without --resume."); }
-// Older releases would not read a manifest with this field.
-manifest.getSourceBuilder().clearRulesVersion(); policy().ifPresent(manifest::setPolicy);
+            throw new BackupException(
+                    "a database has got another rule of partitioning since the backup began. Create a new backup, without --resume.");
+        }
+        // Older releases would not read a manifest with this field.
+        manifest.getSourceBuilder().clearRulesVersion();
+        policy().ifPresent(manifest::setPolicy);
         manifest.setFormat(formatOf(manifest));
         String json = json(manifest.setFinished(Timestamps.now()));
         PendingFile.write(folder.resolve(BackupStore.CHECKSUM), BackupStore.checksumOf(json));
@@ -140,9 +143,11 @@ manifest.getSourceBuilder().clearRulesVersion(); policy().ifPresent(manifest::se
         return new StoredBackup(number, manifest.build());
     }
 
-    private DescribeSourceResponse describe() { return calls.call(BackupServiceGrpc.getDescribeSourceMethod(), DescribeSourceRequest.getDefaultInstance()); }
+    private DescribeSourceResponse describe() {
+        return calls.call(BackupServiceGrpc.getDescribeSourceMethod(), DescribeSourceRequest.getDefaultInstance());
+    }
 
-/** The lowest that holds the backup, so that as many versions as possible restore it. */
+    /** The lowest that holds the backup, so that as many versions as possible restore it. */
     private static int formatOf(BackupManifest.Builder manifest) {
         boolean namesDatabases = manifest.getPolicy().getUsersList().stream()
                 .flatMap(user -> user.getGrantsList().stream())

@@ -327,10 +327,9 @@ public final class AsyncClusterAdmin {
 
     /** See {@link ClusterAdmin#planGiveUp(String)}. */
     public CompletionStage<RegionLoss> planGiveUp(String region) {
-        GiveUpRegionRequest request = GiveUpRegionRequest.newBuilder()
-                .setRegion(region)
-                
-                .build();
+        GiveUpRegionRequest request =
+                GiveUpRegionRequest.newBuilder().setRegion(region).build();
+
         return Stages.map(caller.call(Call.read(ClusterServiceGrpc.getGiveUpRegionMethod(), request)), RegionLoss::of);
     }
 
@@ -340,7 +339,6 @@ public final class AsyncClusterAdmin {
                 ClusterServiceGrpc.getGiveUpRegionMethod(),
                 GiveUpRegionRequest.newBuilder()
                         .setRegion(region)
-                        
                         .setConfirm(true)
                         .build(),
                 RegionLoss::of);

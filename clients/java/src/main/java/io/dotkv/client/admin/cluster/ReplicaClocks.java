@@ -96,9 +96,16 @@ public final class ReplicaClocks {
     }
 
     /** The same with the rules of these databases, which the text of an older release lacks. */
-public ReplicaClocks partitionedAs(List<DatabaseInfo> databases) { return new ReplicaClocks(clusterId, new KeyPartitions(partitions.partitions(), databases.stream().map(DatabaseInfo::partitionBy).toList()), byNode); }
+    public ReplicaClocks partitionedAs(List<DatabaseInfo> databases) {
+        return new ReplicaClocks(
+                clusterId,
+                new KeyPartitions(
+                        partitions.partitions(),
+                        databases.stream().map(DatabaseInfo::partitionBy).toList()),
+                byNode);
+    }
 
-/** Whether any of the replicas had the write of a leaf of this key, or of an element of its collection. */
+    /** Whether any of the replicas had the write of a leaf of this key, or of an element of its collection. */
     public boolean contains(Bytes key, StoredRow.Leaf leaf) {
         return byPartition.getOrDefault(partitions.of(Messages.of(key)), List.of()).stream()
                 .anyMatch(clock -> contains(clock, leaf));
