@@ -1,6 +1,5 @@
 package io.dotkv.kernel.rules;
 
-import com.google.common.collect.ImmutableSortedMap;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
@@ -11,6 +10,7 @@ import io.dotkv.kernel.encoding.ByteReader;
 import io.dotkv.kernel.encoding.ByteWriter;
 import io.dotkv.kernel.encoding.MalformedException;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -44,11 +44,11 @@ public record RuleState(
     public record Pending(long id, int database, PartitionRule target, boolean isClosed) {}
 
     public RuleState {
-        since = ImmutableSortedMap.copyOf(since);
+        since = Collections.unmodifiableSortedMap(new TreeMap<>(since));
     }
 
     public static RuleState first(PartitionRules rules) {
-        return new RuleState(rules, ImmutableSortedMap.of(), null, "");
+        return new RuleState(rules, Collections.emptySortedMap(), null, "");
     }
 
     /** The database whose rule places a row; -1 for strict keys and internal rows. */
