@@ -29,6 +29,7 @@ final class ForwardedLua implements ForwardedScripts {
     private final ScriptCache own;
     private final ScriptCache ofOtherNodes = new ScriptCache();
     private final ScriptRunner runner;
+    private volatile boolean isInterpreterLoaded;
 
     /** The scripts of one forwarded program, by their SHA-1. They are looked up before the program begins. */
     static final class Brought {
@@ -75,11 +76,20 @@ final class ForwardedLua implements ForwardedScripts {
     @Override
     public Runnable left(
             Session session, List<Request> scripts, BiFunction<Session, Request, CompletionStage<Reply>> atHome) {
+        loadInterpreter(session);
         Request first = scripts.getFirst();
         String function = first.name().startsWith("fcall")
                 ? FunctionCommands.nameIn(first.words().get(1))
                 : "";
         return runner.list(new RunningScript(session, function, first, atHome));
+    }
+
+    /** This node may be the next home, whose first scripts should not have to wait for the native library. */
+    private void loadInterpreter(Session session) {
+        if (!isInterpreterLoaded) {
+            isInterpreterLoaded = true;
+            var _ = session.caller().guard(() -> runner.compile(session, LuaScript.of(Bytes.utf8("return 1"))));
+        }
     }
 
     @Override
