@@ -6,7 +6,7 @@ const { setTimeout: sleep } = require("node:timers/promises");
 const { Queue, Worker } = require("bullmq");
 const Redis = require("ioredis");
 
-const NAME = "order";
+const NAME = process.env.QUEUE;
 const PATIENCE_MILLIS = 90_000;
 const UNFINISHED = ["wait", "active", "delayed", "failed"];
 const WORKER = { concurrency: 4, lockDuration: 8000, stalledInterval: 2000, maxStalledCount: 100, runRetryDelay: 1000 };

@@ -27,6 +27,14 @@ type options struct {
 	faults, workloads                       []string
 }
 
+// tagged makes a name a hash tag if the cluster has no common home, so that the keys with that name stay together.
+func (o options) tagged(name string) string {
+	if o.nodes > 3 {
+		return "{" + name + "}"
+	}
+	return name
+}
+
 func parseOptions() (options, error) {
 	var o options
 	flag.StringVar(&o.dotkv, "dotkv", "bin/dotkv", "the program")
@@ -40,7 +48,7 @@ func parseOptions() (options, error) {
 	flag.DurationVar(&o.calm, "calm", 15*time.Second, "the longest rest after a fault")
 	flag.DurationVar(&o.checkTimeout, "check-timeout", time.Minute, "a history fails if Porcupine needs longer")
 	listFlag(&o.faults, "faults", faults, "all")
-	listFlag(&o.workloads, "workloads", workloads, "all, but pair only with three nodes")
+	listFlag(&o.workloads, "workloads", workloads, "all")
 	flag.Parse()
 	if flag.NArg() > 0 || o.nodes < 3 || o.nodes > 9 || o.rate < 1 || o.rate > 2000 ||
 		o.seconds < 1 || o.jobs < 0 || o.calm < 0 || o.checkTimeout <= 0 {
@@ -53,8 +61,7 @@ func parseOptions() (options, error) {
 		o.faults = names(faults)
 	}
 	if o.workloads == nil {
-		// Without a common home, a fault can leave a part of a program over several keys.
-		o.workloads = slices.DeleteFunc(names(workloads), func(name string) bool { return name == "pair" && o.nodes > 3 })
+		o.workloads = names(workloads)
 	}
 	return o, nil
 }

@@ -24,6 +24,7 @@ type queue struct {
 
 func startQueue(r *run) (*queue, error) {
 	q := &queue{run: r, command: exec.Command("node", "-e", jobsScript), eventsPath: filepath.Join(r.folder, "jobs.events")}
+	q.command.Env = append(os.Environ(), "QUEUE="+r.tagged("order"))
 	for slot := range r.cluster.slots {
 		q.command.Args = append(q.command.Args, fmt.Sprint(r.cluster.redisPort(slot)))
 	}

@@ -35,7 +35,7 @@ type round struct {
 func newRound(run *run, number int, fault string) *round {
 	r := &round{run: run, number: number, fault: fault, random: rand.New(rand.NewPCG(run.seed, uint64(number)))}
 	for _, name := range run.workloads {
-		r.histories = append(r.histories, &history{name: fmt.Sprint(name, "-", number), workload: workloads[name]})
+		r.histories = append(r.histories, &history{name: run.tagged(fmt.Sprint(name, "-", number)), workload: workloads[name]})
 	}
 	return r
 }

@@ -166,13 +166,14 @@ public final class LocalHome implements CommandHome, HomeReports {
         if (order.stream().noneMatch(ReplicaClient::isOwn)) {
             return false;
         }
-        ReplicaClient known = null;
-        if (Homes.areFenced(under, partition, level)) {
-            homes.follow(under, partition);
-            known = homes.known(under, partition);
-        }
-        ReplicaClient home = known != null ? known : firstThatResponds(order);
-        return home != null && home.isOwn();
+        boolean isFenced = Homes.areFenced(under, partition, level);
+ReplicaClient first = firstThatResponds(order);
+ReplicaClient known = isFenced ? homes.known(under, partition) : null;
+boolean isFirst = first != null && first.isOwn();
+boolean isHome = known == null ? isFirst : known.isOwn();
+// Each further order of replicas would cost polls of its own.
+if (isFenced && (isHome || isFirst || !under.homeOrder(level).isEmpty())) { homes.follow(under, partition); }
+return isHome;
     }
 
     @Override

@@ -26,7 +26,7 @@ public final class OrderClients implements CheckedClients {
     private boolean isOver;
 
     /**
-     * @param hasHome whether all partitions have the same replicas. Otherwise a fault can leave a part of a transaction
+     * @param hasHome whether all keys have the same replicas. Otherwise a fault can leave a part of a transaction
      */
     public OrderClients(ClientPorts ports, boolean hasHome) {
         this.ports = ports;
