@@ -37,7 +37,7 @@ func (c *client) do(cmd command) (reply string, isAcknowledged bool) {
 		words = slices.Clone(words)
 		for i, word := range words {
 			if word == keyA || word == keyB {
-				words[i] = "{" + c.history.name + "}" + word
+				words[i] = c.history.name + word
 			}
 		}
 		requests = append(requests, words)
