@@ -41,6 +41,7 @@ test("rates sum over the nodes, and leave out one that has restarted", () => {
   /** @param {number[][]} nodes the uptime of each, and its reads in the two buckets */
   const activity = (...nodes) => ({
     latencyBoundsMicros: [1000, 3000],
+    advice: [],
     nodes: nodes.map(([uptime, fast, slow], i) => ({
       node: `n${i}`,
       state: /** @type {const} */ ("ACTIVITY_STATE_ANSWERED"),

@@ -34,7 +34,10 @@ final class ShardPortTest {
     @Test
     void theFirstPortInClusterModeLeadsToTheShardPorts() {
         try (RedisNodes nodes = RedisNodes.start(1, PORT, "--redis-cluster")) {
-            awaitShards(nodes, 1, 1);
+            Until.isTrue(
+                    PATIENCE,
+                    "the node lists its slots",
+                    () -> call(nodes.node(0).shardPort(), "CLUSTER", "SLOTS") instanceof List);
 
             assertThat(call(nodes.node(0).redisPort(), "CLUSTER", "NODES"))
                     .asString()

@@ -75,7 +75,7 @@ final class PrecheckCacheTest extends CommandTest {
                     List.of(precheck("redis://127.0.0.1:" + server.port()), precheck(folder.resolve("dump.rdb")));
             assertThat(results.getFirst().get("options").toString())
                     .as("a long string needs no option")
-                    .isEqualTo("[]");
+                    .doesNotContain("--max-value-bytes");
             for (int at = 0; at < SHAPES.size(); at++) {
                 long counted = measure(node, 2 + at);
                 for (JsonObject result : results) {

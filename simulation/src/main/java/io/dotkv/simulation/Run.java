@@ -1,6 +1,6 @@
 package io.dotkv.simulation;
-import io.dotkv.kernel.PartitionRule;
 
+import io.dotkv.kernel.PartitionRule;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.simulation.history.FinalState;
@@ -83,7 +83,11 @@ public final class Run {
                         shape.regions().loss().isPresent()));
             case TICKETS -> List.of(new TicketClients(clientPorts()));
             case ORDER ->
-                List.of(new OrderClients(clientPorts(), options.regions() || shape.nodes() == shape.replicas() || world.firstRules().of(0) == PartitionRule.DATABASE));
+                List.of(new OrderClients(
+                        clientPorts(),
+                        options.regions()
+                                || shape.nodes() == shape.replicas()
+                                || world.firstRules().of(0) == PartitionRule.DATABASE));
             case REGIONAL -> List.of(new RegionalClients(clientPorts()));
             case FEEDS ->
                 List.of(

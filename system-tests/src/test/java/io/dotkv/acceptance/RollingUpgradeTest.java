@@ -40,7 +40,11 @@ final class RollingUpgradeTest {
         long seed = Long.getLong("dotkv.seed", System.nanoTime());
         System.out.println("The upgrade has -Ddotkv.seed=" + seed);
         Random random = new Random(seed);
-        try (RunningCluster cluster = new RunningCluster(Integer.getInteger("dotkv.upgrade.nodes", 3), node -> node.ofRelease(RELEASE).withRedis().start(), "--partitions", "16")) {
+        try (RunningCluster cluster = new RunningCluster(
+                Integer.getInteger("dotkv.upgrade.nodes", 3),
+                node -> node.ofRelease(RELEASE).withRedis().start(),
+                "--partitions",
+                "16")) {
             Faults faults = new Faults(cluster.nodes(), random);
             List<Workload> workloads = DrillTest.workloads(faults, seed);
             JobsInDatabases jobs = new JobsInDatabases(cluster.nodes());

@@ -167,13 +167,15 @@ public final class LocalHome implements CommandHome, HomeReports {
             return false;
         }
         boolean isFenced = Homes.areFenced(under, partition, level);
-ReplicaClient first = firstThatResponds(order);
-ReplicaClient known = isFenced ? homes.known(under, partition) : null;
-boolean isFirst = first != null && first.isOwn();
-boolean isHome = known == null ? isFirst : known.isOwn();
-// Each further order of replicas would cost polls of its own.
-if (isFenced && (isHome || isFirst || !under.homeOrder(level).isEmpty())) { homes.follow(under, partition); }
-return isHome;
+        ReplicaClient first = firstThatResponds(order);
+        ReplicaClient known = isFenced ? homes.known(under, partition) : null;
+        boolean isFirst = first != null && first.isOwn();
+        boolean isHome = known == null ? isFirst : known.isOwn();
+        // Each further order of replicas would cost polls of its own.
+        if (isFenced && (isHome || isFirst || !under.homeOrder(level).isEmpty())) {
+            homes.follow(under, partition);
+        }
+        return isHome;
     }
 
     @Override
