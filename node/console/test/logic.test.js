@@ -47,6 +47,8 @@ test("rates sum over the nodes, and leave out one that has restarted", () => {
       state: /** @type {const} */ ("ACTIVITY_STATE_ANSWERED"),
       requests: {
         uptimeMillis: `${uptime}`,
+        databasesSpanningSlots: [],
+        databasesSpanningKeys: [],
         reads: `${fast + slow}`,
         writes: "0",
         failures: "0",
