@@ -569,7 +569,6 @@ final class CommandCoordination {
 
     private Result<Executed> take(
             int index, NodeId node, Execution execution, CommandPath.Delivery delivery, List<CommandEffect> effects) {
-
         replyBytes += Reply.weightBytes(execution.reply());
         if (Reply.hasCause(execution.reply(), Reply.Cause.TOO_LONG)) {
             keysOfLong.add(commands.get(index).key());

@@ -70,14 +70,12 @@ final class UncommittedChanges {
     void executed(Command command, Executed executed, @Nullable String origin) {
         if (executed.effect() != Executed.Effect.NONE) {
             written.add(command.key());
-
             holdBack(command, executed, origin);
             changes.add(announcements.getLast());
         }
     }
 
     void planned(Command command, Removal removal, @Nullable String origin) {
-
         holdBack(command, removal.executed(), origin);
     }
 
