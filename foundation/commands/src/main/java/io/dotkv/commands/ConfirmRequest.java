@@ -8,7 +8,7 @@ import io.dotkv.kernel.Key;
  *
  * <p>It is sent to a replica that has made the change and has replied without
  * waiting for the disk. The reply is nil if the change may be lost, as after a restart of the replica. Otherwise the
- * reply is the storage's number of shards, which the coordinator needs to split later pipelines by shard.
+ * reply is the storage's number of shards, by which coordinators of format 6 split later pipelines.
  *
  * @param event the first event of the change
  */
