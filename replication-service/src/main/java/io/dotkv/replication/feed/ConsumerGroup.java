@@ -103,16 +103,19 @@ public record ConsumerGroup(Group keys) {
         SortedMap<PartitionId, Generation> generations = Generation.decodeAll(value(GENERATIONS));
         Generation first = new Generation(version(FILTER), 0);
         Map<PartitionId, FeedPosition> taken = new TreeMap<>(offered);
+        // A single key has one partition, which changes with the rule of its database.
+        boolean isOfOneKey = watched().filter(FeedFilter::isExact).isPresent();
         generation.ifPresent(own -> {
+            if (isOfOneKey && generations.values().stream().anyMatch(own::isBefore)) {
+                taken.clear();
+            }
             taken.keySet().removeIf(each -> own.isBefore(first) || own.isBefore(generations.getOrDefault(each, first)));
             taken.keySet().forEach(each -> generations.put(each, own));
         });
         if (taken.isEmpty()) {
             return Optional.empty();
         }
-        // A single key has one partition, which changes with the rule of its database.
-        SortedMap<PartitionId, FeedPosition> positions =
-                watched().filter(FeedFilter::isExact).isPresent() ? new TreeMap<>() : positions();
+        SortedMap<PartitionId, FeedPosition> positions = isOfOneKey ? new TreeMap<>() : positions();
         positions.putAll(taken);
         return Optional.of(new Transaction(
                 List.of(unchanged(FILTER), unchanged(POSITIONS)),

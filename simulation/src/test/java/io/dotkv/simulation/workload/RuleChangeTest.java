@@ -8,6 +8,7 @@ import io.dotkv.cluster.admin.DatabaseAdmin;
 import io.dotkv.cluster.api.Cluster;
 import io.dotkv.cluster.api.state.RuleChange;
 import io.dotkv.cluster.api.state.StateChange;
+import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
@@ -15,8 +16,13 @@ import io.dotkv.kernel.PartitionRule;
 import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.rules.RuleState;
+import io.dotkv.replication.api.BackupOperation;
+import io.dotkv.replication.api.GroupUser;
+import io.dotkv.replication.api.RestoreJob;
 import io.dotkv.replication.api.Watch;
+import io.dotkv.replication.backup.Backups;
 import io.dotkv.replication.feed.Feed;
+import io.dotkv.replication.feed.FeedBatch;
 import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
 import io.dotkv.simulation.TamperedCluster;
@@ -32,8 +38,11 @@ import io.dotkv.storage.api.PackedWrites;
 import io.dotkv.storage.api.Partitioning;
 import io.dotkv.storage.api.Remains;
 import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.RowPage;
 import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.feed.FeedFilter;
+import io.dotkv.storage.api.feed.FeedPage;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -47,6 +56,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A database changes its rule. A test with a flag also runs with a planted fault, and must then see the harm. */
@@ -60,6 +70,8 @@ class RuleChangeTest {
             .filter(name -> !BY_KEY.partitionOf(stored(name)).equals(BY_KEY.partitionOfDatabase(DATABASE)))
             .findFirst()
             .orElseThrow();
+
+    private static final Watch.InGroup GROUP = new Watch.InGroup(Bytes.utf8("g"), new GroupUser("alice", false));
 
     private final List<Requests.Apply> applied = new ArrayList<>();
     private final List<CommittedProgram> recovered = new ArrayList<>();
@@ -272,6 +284,144 @@ class RuleChangeTest {
         assertThat(objection()).isEmpty();
         assertThat(c.await(feed.next()).toString()).contains("another partition");
         feed.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aConsumerOfAKeyContinuesWithASnapshotOfItsNewPartition(boolean isInGroup) {
+        start("3", false);
+        run("SET " + NAME + " old");
+        Delivered before = consume(isInGroup ? GROUP : new Watch.FromBeginning());
+        assertThat(before.words).endsWith("old");
+        Watch.Start behindOld = behind(before, isInGroup);
+
+        flushAndChangeTo(PartitionRule.DATABASE);
+        run("SET " + NAME + " new");
+        Delivered after = consume(behindOld);
+
+        assertThat(after.words).containsExactly("snapshot", "new");
+        Watch.Start behindNew = behind(after, isInGroup);
+        assertThat(consume(behindNew).words).isEmpty();
+        flushAndChangeTo(PartitionRule.KEY);
+        assertThat(consume(behindNew).words).containsExactly("snapshot");
+    }
+
+    @Test
+    void aLateCommitForTheOldPartitionDoesNotSetAGroupBack() {
+        start("3", false);
+        Delivered before = consume(GROUP);
+        flushAndChangeTo(PartitionRule.DATABASE);
+        run("SET " + NAME + " new");
+        commit(consume(GROUP));
+
+        commit(before);
+
+        assertThat(consume(GROUP).words).isEmpty();
+    }
+
+    private record Delivered(List<String> words, String token) {}
+
+    /** Watches the key until the watch has caught up. */
+    private Delivered consume(Watch.Start from) {
+        c.pass(SECOND);
+        Feed feed = last().replication()
+                .feeds()
+                .open(new Watch(
+                        new FeedFilter(FeedFilter.Mode.STATES, stored(NAME).bytes(), true), from))
+                .orElseThrow();
+        List<String> words = new ArrayList<>();
+        for (int answers = 0; answers < 30; answers++) {
+            FeedBatch batch = c.done(feed.next());
+            for (FeedPage page : batch.pages()) {
+                words.addAll(page.isResync() ? List.of("snapshot") : List.of());
+                page.changes().stream()
+                        .flatMap(change -> change.row().leaves().stream())
+                        .forEach(leaf -> words.add(new String(leaf.payload().array(), StandardCharsets.UTF_8)));
+            }
+            if (batch.isCaughtUp() && batch.token().isPresent()) {
+                feed.close();
+                return new Delivered(words, batch.token().orElseThrow());
+            }
+        }
+        throw new AssertionError("the watch does not catch up");
+    }
+
+    private Watch.Start behind(Delivered delivered, boolean isInGroup) {
+        if (!isInGroup) {
+            return new Watch.FromToken(delivered.token);
+        }
+        commit(delivered);
+        return GROUP;
+    }
+
+    private void commit(Delivered delivered) {
+        c.done(last().replication()
+                .feeds()
+                .groups()
+                .commit(GROUP.name(), GROUP.user(), delivered.token, last().deadlineNanos()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"KEY, DATABASE", "DATABASE, SLOT"})
+    void aBackupFromBeforeAChangeIsRestoredUnderTheNewRule(PartitionRule old, PartitionRule next) {
+        start("5", false);
+        flushAndChangeTo(old);
+        String many = IntStream.range(0, 300).mapToObj(Integer::toString).collect(Collectors.joining(" "));
+        run("RPUSH " + NAME + " " + many + ";HSET {t}h " + many + ";INCRBY {t}n 7;SET s v EX 9999");
+        String reads = "DBSIZE;LRANGE " + NAME + " 0 -1;HLEN {t}h;HGET {t}h 8;GET {t}n;GET s;PEXPIRETIME s";
+        List<String> before = run(reads).words();
+        BackupOperation.Source source = c.done(backups().describe(last().deadlineNanos()));
+        List<List<RowPage.KeyedRow>> backup = IntStream.range(0, source.partitions())
+                .mapToObj(partition -> snapshot(source, partition))
+                .toList();
+
+        flushAndChangeTo(next);
+        restore(source, backup);
+
+        assertThat(run(reads).words()).startsWith("4").isEqualTo(before);
+        assertThat(run("INCR {t}n;RPOP " + NAME).words()).containsExactly("8", "299");
+        assertThat(c.done(backups().describe(last().deadlineNanos())).rulesVersion())
+                .as("by which a backup notices a change in its middle")
+                .isGreaterThan(source.rulesVersion());
+    }
+
+    private List<RowPage.KeyedRow> snapshot(BackupOperation.Source source, int partition) {
+        List<RowPage.KeyedRow> rows = new ArrayList<>();
+        c.done(backups()
+                .snapshot(
+                        source.clusterId(),
+                        partition,
+                        0,
+                        more -> CompletableFuture.completedFuture(rows.addAll(more))));
+        return rows;
+    }
+
+    private void restore(BackupOperation.Source source, List<List<RowPage.KeyedRow>> backup) {
+        RestoreJob job = new RestoreJob("b", source, Bytes.EMPTY, Bytes.EMPTY, RestoreJob.Mode.MISSING, 0);
+        c.done(backups().begin(job, last().deadlineNanos()));
+        for (int partition = 0; partition < backup.size(); partition++) {
+            if (!backup.get(partition).isEmpty()) {
+                c.done(backups()
+                        .restore(new BackupOperation.RestoreRows(
+                                job,
+                                source.clusterId(),
+                                partition,
+                                backup.get(partition),
+                                true,
+                                last().deadlineNanos())));
+            }
+        }
+    }
+
+    private Backups backups() {
+        return last().replication().backups();
+    }
+
+    private void flushAndChangeTo(PartitionRule rule) {
+        run("FLUSHDB");
+        begin(rule);
+        assertThat(objection()).isEmpty();
+        assertThat(c.layout().rules().of(DATABASE)).isEqualTo(rule);
     }
 
     private Requests.Apply writeBeforeAChange() {
