@@ -15,7 +15,8 @@ import java.util.function.Consumer;
  * @param fittings what is put between the parts of each node
  * @param trace is told each line of the trace
  * @param regions whether the nodes are in regions, whose number and sizes the seed determines
- * @param rules whether the seed determines how each database is partitioned, and one database changes its rule
+ * @param rules whether the seed determines how each database is partitioned and the budget of the logs, and one
+ *     database changes its rule
  */
 public record RunOptions(
         OptionalInt nodes,

@@ -74,7 +74,7 @@ public record RunProfile(
         int maxDriftPpm = sometimes(random, 500);
         SimulatedDisk.DiskProfile disk = new SimulatedDisk.DiskProfile(
                 between(random, 1, 50) * MILLI / 10, between(random, 1, 20) * MILLI / 10, random.nextInt(60));
-        StorageSettings storage = storage(random, options);
+        StorageSettings storage = storage(random, options, options.rules() ? logBudget(thinkNanos + faultNanos) : 0);
         ReplicationSettings replication = replication(random);
         MemberChanges members = MemberChanges.draw(random, nodes, options);
         int typedRequests = random.nextInt(3) == 0 ? 0 : 20 + random.nextInt(60);
@@ -173,7 +173,15 @@ public record RunProfile(
         return faults;
     }
 
-    private static StorageSettings storage(RandomSource random, RunOptions options) {
+    /**
+     * None, or so few events that short logs compete for them. From digits that were drawn: a seed keeps its faults.
+     */
+    private static long logBudget(long digits) {
+        RandomSource random = new SeededRandom(digits);
+        return random.nextInt(4) == 0 ? 0 : 16L << random.nextInt(8);
+    }
+
+    private static StorageSettings storage(RandomSource random, RunOptions options, long logBudget) {
         boolean periodic = options.dataLoss() && random.nextInt(3) == 0;
         int shards = 1 + random.nextInt(3);
         KeyLimits limits = KeyLimits.DEFAULT.withSiblings(random.nextInt(4) == 0 ? 5 : 100);
@@ -199,7 +207,7 @@ public record RunProfile(
                         // So little that summaries and hot rows are forgotten.
                         4 << 10,
                         32 << 10,
-                        0),
+                        logBudget),
                 Duration.ofSeconds(1),
                 1 << 20);
     }
@@ -235,7 +243,10 @@ public record RunProfile(
                 + " clients"
                 + (typedRequests == 0 ? "" : " with " + typedRequests + " % requests about data types")
                 + ", " + storage.durability() + ", a log of "
-                + storage.replicas().logRetention() + ", " + weather
+                + storage.replicas().logRetention()
+                + (storage.replicas().logBudget() == 0
+                        ? ""
+                        : " with a budget of " + storage.replicas().logBudget()) + ", " + weather
                 + ", clocks " + maxDriftPpm + " ppm off at most, faults for " + faultNanos / SECOND + " s "
                 + (calmStart ? "once formed" : "from the start") + ": " + faults
                 + (members.isNone() ? "" : ", and " + members) + ", " + layout
