@@ -37,6 +37,7 @@ import io.dotkv.redis.session.Session;
 import io.dotkv.redis.session.Sessions;
 import io.dotkv.replication.CountingNodes;
 import io.dotkv.replication.api.ClientApi;
+import io.dotkv.replication.api.CommitCommands;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Operation;
@@ -93,6 +94,7 @@ public final class SimulatedRedis implements AutoCloseable {
     private final Set<Integer> redelivering;
     private final List<UnconfirmedPops> unconfirmed = new ArrayList<>();
     private boolean areBusesStalled;
+    private boolean losesNextCommit;
     private Predicate<Command> isLost = _ -> false;
     private Predicate<Command> isDelayed = _ -> false;
     private Duration delay = Duration.ZERO;
@@ -171,6 +173,11 @@ public final class SimulatedRedis implements AutoCloseable {
     /** From now on, a call with such a command has an unknown outcome. */
     public void loseCommands(Predicate<Command> chosen) {
         isLost = chosen;
+    }
+
+    /** The next commit of a program does not arrive, and has an unknown outcome. */
+    public void loseNextCommit() {
+        losesNextCommit = true;
     }
 
     /** Runs a command before the next call with a chosen one, as if a fault had ended the latches of that call. */
@@ -269,7 +276,9 @@ public final class SimulatedRedis implements AutoCloseable {
                     return api.execute(context, run.with(List.of(first), new CommandId(1, 1), run.holder()))
                             .thenCompose(_ -> execute(context, operation));
                 }
-                return operation instanceof RunCommands run && hasCommand(run, isLost)
+                boolean isLostCommit = losesNextCommit && operation instanceof CommitCommands;
+                losesNextCommit &= !isLostCommit;
+                return isLostCommit || (operation instanceof RunCommands run && hasCommand(run, isLost))
                         ? CompletableFuture.completedFuture(
                                 new Result.Unknown<>(new Failure(Failure.Reason.DEADLINE, "No answer came.")))
                         : api.execute(context, operation);

@@ -319,6 +319,19 @@ class DeliveryTest {
         }
 
         @Test
+        void aRecordStaysUntilTheReturnOfItsElementIsCommitted() {
+            SessionClient worker = workerWithAJob(0);
+            redis.loseNextCommit();
+
+            worker.disconnect();
+            redis.pass(A_MOMENT);
+            redis.client(1, 0).expect("LRANGE q 0 -1 > [b]");
+
+            redis.pass(LONGER_THAN_A_LEASE);
+            redis.client(1, 0).expect("LRANGE q 0 -1 > [a, b]");
+        }
+
+        @Test
         void anElementReturnsToADeletedKey() {
             SessionClient worker = workerWithAJob(0);
             redis.client(1, 0).expect("DEL q > 1");
