@@ -2,35 +2,20 @@ package io.dotkv.simulation.scenario;
 
 import static io.dotkv.simulation.SimulatedCluster.MILLI;
 import static io.dotkv.simulation.SimulatedCluster.SECOND;
+import static io.dotkv.simulation.scenario.ProgramClient.call;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.collect.Lists;
-import io.dotkv.commands.Command;
 import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.Reply;
-import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
-import io.dotkv.kernel.ports.Clock;
-import io.dotkv.kernel.ports.SeededRandom;
-import io.dotkv.kernel.trace.TraceContext;
-import io.dotkv.redis.database.Database;
-import io.dotkv.redis.database.DatabaseSettings;
-import io.dotkv.redis.database.Databases;
-import io.dotkv.redis.database.KeyProgram;
-import io.dotkv.redis.database.Keyspace;
-import io.dotkv.redis.database.Requester;
-import io.dotkv.redis.database.Scope;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Operation;
-import io.dotkv.replication.api.Principal;
-import io.dotkv.replication.api.RequestContext;
 import io.dotkv.replication.api.StagedWrites;
-import io.dotkv.replication.local.LocalClientApi;
 import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
 import io.dotkv.simulation.TamperedStorage;
@@ -57,6 +42,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -85,6 +71,14 @@ class AtomicProgramsTest {
         NO_HOLDING_BACK,
         /** A committed program is never undone. */
         FINAL_AT_ONCE,
+        /** A tentative program travels without its epoch. */
+        NO_EPOCH,
+        /** The home keeps its own rows, although another replica has the events. */
+        NO_ADOPTION,
+        /** A program is undone if the answers decide nothing. */
+        VOID_IN_DOUBT,
+        /** Nobody sends a program that its coordinator has left. */
+        NO_RESEND,
         /** A replica gets the writes of a program one by one. */
         NOT_PACKED,
         /** The joined deltas of a program no longer name the values that they replace. */
@@ -95,6 +89,7 @@ class AtomicProgramsTest {
 
     private Planted planted = Planted.NOTHING;
     private boolean losesPackedCalls;
+    private boolean isN3Deaf;
     private final List<Requests.ApplyAll> lostCalls = new ArrayList<>();
     private boolean homeLacksElements;
 
@@ -173,8 +168,23 @@ class AtomicProgramsTest {
         return rest;
     }
 
+    private HomeCall.Decide misjudged(HomeCall.Decide call) {
+        if (planted == Planted.NO_ADOPTION && call.decision() == HomeCall.Decision.ADOPT) {
+            return new HomeCall.Decide(call.placement(), call.program(), HomeCall.Decision.KEEP, call.deadlineNanos());
+        }
+        return planted == Planted.VOID_IN_DOUBT && call.decision() == HomeCall.Decision.KEEP
+                ? new HomeCall.Decide(call.placement(), call.program(), HomeCall.Decision.UNDO, call.deadlineNanos())
+                : call;
+    }
+
     private Storage own(Storage real) {
         return new TamperedStorage(real)
+                .on(HomeCall.Decide.class, call -> real.call(misjudged(call)))
+                .on(
+                        HomeCall.ListUnreplicated.class,
+                        call -> planted == Planted.NO_RESEND
+                                ? CompletableFuture.completedFuture(Outcome.done(List.of()))
+                                : real.call(call))
                 .on(Requests.Execute.class, call -> {
                     KeyRequest first = call.requests().getFirst();
                     return homeLacksElements
@@ -209,7 +219,9 @@ class AtomicProgramsTest {
                         ? 1
                         : 0;
                 if (call instanceof Requests.ApplyAll packed) {
-                    return packed.answeredBy(applyAll(packed, real));
+                    return isN3Deaf && node.name().equals("n3")
+                            ? CompletableFuture.completedFuture(Outcome.unknown("it was lost"))
+                            : packed.answeredBy(applyAll(packed, real));
                 }
                 applies += call instanceof Requests.Apply ? 1 : 0;
                 return real.call(call);
@@ -312,7 +324,7 @@ class AtomicProgramsTest {
                 "llen wait",
                 "xadd events * event drained");
         c.commanded("id", "meta", "job", "events", "wait", "active", "marker", "lock", "done");
-        Client client = new Client("n1");
+        ProgramClient client = client("n1");
         syncs = applies = deltas = remoteCalls = 0;
         for (List<String> lines : List.of(adding, finishing)) {
             Reply reply = c.await(client.script(List.of("wait", "active", "events"), keyspace -> {
@@ -329,7 +341,7 @@ class AtomicProgramsTest {
     void aPipelineOfAnotherNodeIsOneCallToEachOtherReplicaAndOneReportToTheHome() {
         start(SimulatedCluster.Setup.of(3));
         takeLease("n2");
-        Client client = new Client("n2");
+        ProgramClient client = client("n2");
         syncs = remoteCalls = 0;
 
         List<Reply> replies = c.await(client.pipeline(Stream.of(List.of("get a"), each("incr KEY"), each("get KEY"))
@@ -363,7 +375,7 @@ class AtomicProgramsTest {
         run("n1", each("set KEY old"));
         planted = fault;
 
-        c.await(new Client("n1")
+        c.await(client("n1")
                 .script(KEYS, keyspace -> call(keyspace, List.of("set a 1", "set a 2", "set b 1", "del b"))));
 
         c.pass(5 * MILLI);
@@ -379,7 +391,7 @@ class AtomicProgramsTest {
         run("n1", each("set KEY old"));
         planted = fault;
         syncsLeft = 1;
-        Client client = new Client("n1");
+        ProgramClient client = client("n1");
 
         c.await(
                 isScript
@@ -396,8 +408,7 @@ class AtomicProgramsTest {
         start(SimulatedCluster.Setup.of(3));
         run("n1", List.of("set a old"));
         c.node("n1").machine().disk().slowDown(500 * MILLI);
-        CompletableFuture<?> write =
-                new Client("n1").pipeline(List.of("set a new")).toCompletableFuture();
+        CompletableFuture<?> write = client("n1").pipeline(List.of("set a new")).toCompletableFuture();
         c.pass(20 * MILLI);
         assertThat(c.node("n2").has("a")).containsExactly("new");
         assertThat(write).isNotDone();
@@ -504,7 +515,7 @@ class AtomicProgramsTest {
         losesPackedCalls = true;
         onlyPartition = c.partitionOf("a");
         assertThat(paused("n1", each("incr KEY")).finish()).asString().contains("UNKNOWN");
-        var _ = new Client("n1").pipeline(List.of("incr b"));
+        var _ = client("n1").pipeline(List.of("incr b"));
         var _ = c.node("n1")
                 .replication()
                 .read(new Operation.Read(
@@ -556,28 +567,33 @@ class AtomicProgramsTest {
         run("n2", List.of("del c"));
     }
 
-    @Test
-    void aLateCopyOfAVoidScriptIsNotTakenByARestartedReplica() {
+    @ParameterizedTest
+    @CsvSource({"true, NOTHING", "false, NOTHING", "false, NO_EPOCH"})
+    void aLateCopyOfAVoidScriptIsNotTakenByARestartedReplica(boolean isUndone, Planted fault) {
         start(SimulatedCluster.Setup.of(3));
         leaveAScriptAtTheHome("cut");
-        c.heal();
-        c.settle();
+        if (isUndone) {
+            c.heal();
+            c.settle();
+        }
         c.node("n3").restart(_ -> {});
-        c.settle();
-
+        c.pass(5 * SECOND);
         Requests.ApplyAll late = lostCalls.getFirst();
-        for (ScriptedNode node : c.nodes()) {
+        HomeEpoch epoch = fault == Planted.NOTHING ? late.epoch() : HomeEpoch.NONE;
+
+        for (ScriptedNode node : c.nodes().subList(isUndone ? 0 : 1, 3)) {
             var _ = c.await(node.machine()
                     .storage()
-                    .call(new Requests.ApplyAll(late.placement(), late.writes(), node.deadlineNanos(), late.epoch())));
-        }
+                    .call(new Requests.ApplyAll(late.placement(), late.writes(), node.deadlineNanos(), epoch)));
 
-        c.assertEverywhere("b", "old");
+            assertThat(node.has("b")).containsExactly(fault == Planted.NOTHING ? "old" : "new");
+        }
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"kill", "cut"})
-    void anOlderDiskOnWhichAVoidScriptIsStillTentativeDeletesNothing(String failure) {
+    @CsvSource({"kill, NOTHING", "cut, NOTHING", "kill, NO_ADOPTION"})
+    void anOlderDiskOnWhichAVoidScriptIsStillTentativeDeletesNothing(String failure, Planted fault) {
+        planted = fault;
         start(SimulatedCluster.Setup.of(3).withDataLoss());
         leaveAScriptAtTheHome(failure);
         SimulatedDisk.Copy copy = c.node("n1").machine().disk().copy();
@@ -588,11 +604,15 @@ class AtomicProgramsTest {
 
         c.node("n1").restart(disk -> disk.putBack(copy));
         c.pass(5 * SECOND);
-        c.settle();
-
-        c.assertEverywhere("b", "old");
-        c.assertEverywhere("c");
-        c.close();
+        if (fault == Planted.NOTHING) {
+            c.settle();
+            c.assertEverywhere("b", "old");
+            c.assertEverywhere("c");
+            c.close();
+        } else {
+            c.pass(10 * SECOND);
+            assertKeptOnlyWithout(fault, "b", "old");
+        }
     }
 
     @ParameterizedTest
@@ -628,7 +648,7 @@ class AtomicProgramsTest {
     void aScriptThatReachesOtherHomesWritesOnce(boolean commitsMidway) {
         start(SimulatedCluster.Setup.of(5));
 
-        Reply reply = c.await(new Client("n1")
+        Reply reply = c.await(client("n1")
                 .script(
                         List.of("a"),
                         keyspace -> call(keyspace, List.of("set a 0"))
@@ -652,12 +672,16 @@ class AtomicProgramsTest {
     }
 
     /** The crash leaves the record of the script, and the only replica that has confirmed the script loses it. */
-    @Test
-    void anAcknowledgedScriptIsNotVoidAfterALostDisk() {
+    @ParameterizedTest
+    @EnumSource(names = {"NOTHING", "VOID_IN_DOUBT"})
+    void anAcknowledgedScriptIsNotVoidAfterALostDisk(Planted fault) {
         start(SimulatedCluster.Setup.of(3).withDataLoss());
         takeLease("n1");
         c.cut("n3", "n1", "n2");
+        // A cut alone would only delay the script.
+        isN3Deaf = true;
         assertThat(paused("n1", each("set KEY new")).finish()).isEqualTo(Reply.OK);
+        isN3Deaf = false;
         c.node("n1").kill();
         c.node("n2").kill();
         c.node("n2").machine().disk().lose();
@@ -665,10 +689,15 @@ class AtomicProgramsTest {
         c.node("n2").start();
         c.pass(5 * SECOND);
         takeLease("n3");
+        assertThat(c.node("n3").has("a")).isEmpty();
+        planted = fault;
+        losesPackedCalls = true;
         c.node("n1").start();
+        c.pass(8 * SECOND);
+        losesPackedCalls = false;
         c.settle();
 
-        KEYS.forEach(key -> c.assertEverywhere(key, "new"));
+        KEYS.forEach(key -> assertKeptOnlyWithout(fault, key, "new"));
     }
 
     @Test
@@ -683,6 +712,33 @@ class AtomicProgramsTest {
         c.pass(5 * SECOND);
 
         KEYS.forEach(key -> c.assertEverywhere(key, "new"));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NOTHING", "NO_RESEND"})
+    void aHomeThatLeavesKeepsItsPartitionUntilItHasSentItsLastScript(Planted fault) {
+        start(SimulatedCluster.Setup.of(4));
+        planted = fault;
+        ScriptedNode home = c.node(c.node("n1")
+                .replication()
+                .home()
+                .hostOf(Consistency.DEFAULT, 0, List.of(Bytes.utf8("a")))
+                .orElseThrow()
+                .name());
+        losesPackedCalls = true;
+        assertThat(paused(home.name(), List.of("rpush a x", "rpush a y")).finish())
+                .asString()
+                .contains("UNKNOWN");
+
+        c.await(home.machine().endpoint().services().members().leaveForGood(false));
+        c.pass(20 * SECOND);
+        assertThat(c.holdersOf("a")).contains(home.name());
+        losesPackedCalls = false;
+        c.pass(30 * SECOND);
+
+        assertThat(run(c.holdersOf("a").getFirst(), List.of("llen a")).contains(Reply.of(2)))
+                .isEqualTo(fault == Planted.NOTHING);
+        assertThat(home.machine().departure().isPresent()).isEqualTo(fault == Planted.NOTHING);
     }
 
     @Test
@@ -728,7 +784,7 @@ class AtomicProgramsTest {
         KEYS.forEach(c::commanded);
         c.pass(35 * SECOND);
         takeLease("n1");
-        Client client = new Client("n1");
+        ProgramClient client = client("n1");
         List<CompletionStage<Reply>> scripts = Stream.generate(
                         () -> client.script(KEYS, keyspace -> call(keyspace, each("incr KEY"))))
                 .limit(40)
@@ -744,8 +800,8 @@ class AtomicProgramsTest {
     void ofTwoWritersInADeadlockOneIsUndoneAndRunsAgain() {
         start(SimulatedCluster.Setup.of(3));
         List<CompletionStage<Reply>> scripts = List.of(
-                new Client("n2").script(List.of("a"), keyspace -> call(keyspace, each("incr KEY"))),
-                new Client("n3")
+                client("n2").script(List.of("a"), keyspace -> call(keyspace, each("incr KEY"))),
+                client("n3")
                         .script(
                                 List.of("h"),
                                 keyspace -> call(keyspace, each("incr KEY").reversed())));
@@ -760,7 +816,7 @@ class AtomicProgramsTest {
         start(SimulatedCluster.Setup.of(3));
         homeLacksElements = true;
 
-        assertThat(c.await(new Client("n1").script(KEYS, keyspace -> call(keyspace, each("incr KEY")))))
+        assertThat(c.await(client("n1").script(KEYS, keyspace -> call(keyspace, each("incr KEY")))))
                 .isEqualTo(Reply.of(1));
         c.settle();
         assertThat(run("n1", each("get KEY"))).containsOnly(Reply.text("1"));
@@ -802,12 +858,18 @@ class AtomicProgramsTest {
         assertThat(run("n1", each("set KEY new"))).containsOnly(Reply.OK);
     }
 
+    private void assertKeptOnlyWithout(Planted fault, String key, String value) {
+        assertThat(c.nodes().stream().allMatch(node -> node.has(key).equals(List.of(value))))
+                .as("all nodes have %s in %s", value, key)
+                .isEqualTo(fault == Planted.NOTHING);
+    }
+
     private static List<String> each(String line) {
         return KEYS.stream().map(key -> line.replace("KEY", key)).toList();
     }
 
     private List<Reply> run(String node, List<String> lines) {
-        return c.await(new Client(node).pipeline(lines));
+        return c.await(client(node).pipeline(lines));
     }
 
     /** A script that has called its commands, and waits. */
@@ -817,7 +879,7 @@ class AtomicProgramsTest {
         boolean hasCalled;
 
         Paused(String node, List<String> lines) {
-            reply = new Client(node)
+            reply = client(node)
                     .script(
                             List.of(lines.getFirst().split(" ", -1)[1]),
                             keyspace -> call(keyspace, lines).thenCompose(_ -> {
@@ -846,61 +908,7 @@ class AtomicProgramsTest {
         return script;
     }
 
-    /** Gives the last reply. An error ends the script. */
-    private static CompletionStage<Reply> call(Keyspace keyspace, List<String> lines) {
-        CompletionStage<Reply> last = CompletableFuture.completedFuture(Reply.NIL);
-        for (String line : lines) {
-            last = last.thenCompose(_ -> keyspace.require(commandOf(line)));
-        }
-        return last;
-    }
-
-    private static Command commandOf(String line) {
-        List<String> words = List.of(line.split(" ", -1));
-        return new Command(
-                Verbs.named(words.getFirst()),
-                Key.of(words.get(1)),
-                words.stream().skip(2).map(Bytes::utf8).toList());
-    }
-
-    /** Its scripts run on its own node. */
-    private final class Client {
-        private final Database database;
-        private final Requester caller;
-
-        Client(String name) {
-            ScriptedNode node = c.node(name);
-            Clock clock = node.machine().clock();
-            Databases databases = new Databases(
-                    new LocalClientApi(node.replication(), clock),
-                    clock,
-                    new SeededRandom(c.nowNanos() + name.hashCode()),
-                    new DatabaseSettings(Consistency.QUORUM, 5 * SECOND, 1 << 20, Long.MAX_VALUE),
-                    Databases.Listeners.NONE);
-            databases.home(node.replication().home());
-            this.database = databases.get(0);
-            this.caller = databases.newRequester(node.machine().endpoint().scheduler());
-            caller.context(
-                    new RequestContext(Principal.ANONYMOUS, () -> "client", "redis", "redis", TraceContext.NONE));
-        }
-
-        CompletionStage<Reply> script(List<String> keys, KeyProgram program) {
-            return database.run(
-                    caller,
-                    new Scope(keys.stream().map(Bytes::utf8).toList(), false, true).ofScript(Bytes.utf8("script")),
-                    program);
-        }
-
-        CompletionStage<List<Reply>> pipeline(List<String> lines) {
-            List<Command> commands = Lists.transform(lines, AtomicProgramsTest::commandOf);
-            List<Reply> replies = new ArrayList<>();
-            return Requester.repeat(() -> database.run(
-                                    caller, List.copyOf(commands.subList(replies.size(), commands.size())))
-                            .thenApply(some -> {
-                                some.forEach(each -> replies.add(each.reply()));
-                                return replies.size() < commands.size();
-                            }))
-                    .thenApply(_ -> replies);
-        }
+    private ProgramClient client(String node) {
+        return new ProgramClient(c.node(node), UnaryOperator.identity());
     }
 }

@@ -28,13 +28,18 @@ import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.EpochRequest;
 import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.HomeEpoch;
+import io.dotkv.storage.api.HomePromise;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -64,18 +69,35 @@ class FenceTest {
         /** All replicas seem to have the same events. */
         NO_CATCH_UP,
         /** A home runs the commands of any epoch, and does not settle retries first. */
-        NO_GATE
+        NO_GATE,
+        /** A storage that stops does not say so. */
+        NO_HANDOVER,
+        /** The polls of n1 get the last answers again, as if its lease never ended. */
+        ENDLESS_LEASE,
+        /** The same only for the answers of n3, as if that node had read its promise from an old disk. */
+        OLD_PROMISE,
+        /** Replicas take the deltas of any epoch. */
+        UNFENCED_DELTAS,
+        /** A program forgets the epochs of its earlier commands. */
+        FORGOTTEN_EPOCHS,
+        /** A command at n1 gets its time only after its wait. */
+        LATE_TIME
     }
 
     private Planted planted = Planted.NOTHING;
     private String deaf = "";
     private boolean losesDeltas;
+    /** The other nodes find no replica at n1, which does not notice that. */
+    private boolean isN1Missed;
+
+    private boolean hasN1StoodStill;
     private int polls;
     private long runs;
     private long longestNanos;
     private final List<Requests.Apply> deltas = new ArrayList<>();
     private final List<Reply> replies = new ArrayList<>();
     private final Set<String> drawing = new TreeSet<>();
+    private final Map<String, Outcome<HomeCall.PollAnswer>> answersToN1 = new TreeMap<>();
 
     @SuppressWarnings("NullAway.Init") // Each test starts its own.
     private SimulatedCluster c;
@@ -85,7 +107,13 @@ class FenceTest {
         c = SimulatedCluster.of(setup.with(new FaultHooks() {
             @Override
             public Storage client(NodeId caller, NodeId node, Storage real) {
-                return tampered(node.name(), real);
+                Storage tampered = tampered(node.name(), misinformed(node.name(), real));
+                return new TamperedStorage(tampered)
+                        .on(
+                                HomeCall.Poll.class,
+                                call -> caller.name().equals("n1")
+                                        ? pollOfN1(node.name(), call, tampered)
+                                        : isN1Missed && node.name().equals("n1") ? absent(call) : tampered.call(call));
             }
         }));
         c.commanded("k");
@@ -94,6 +122,48 @@ class FenceTest {
 
     private void start(int nodes) {
         start(SimulatedCluster.Setup.of(nodes), Planted.NOTHING);
+    }
+
+    private CompletionStage<Outcome<HomeCall.PollAnswer>> pollOfN1(String node, HomeCall.Poll call, Storage real) {
+        return hasN1StoodStill
+                        || planted == Planted.ENDLESS_LEASE
+                        || (planted == Planted.OLD_PROMISE && node.equals("n3"))
+                ? CompletableFuture.completedFuture(Objects.requireNonNull(answersToN1.get(node)))
+                : real.call(call).whenComplete((answer, _) -> answersToN1.put(node, answer));
+    }
+
+    private static CompletionStage<Outcome<HomeCall.PollAnswer>> absent(HomeCall.Poll call) {
+        return CompletableFuture.completedFuture(Outcome.done(new HomeCall.PollAnswer(
+                Collections.nCopies(call.requests().size(), HomePromise.ABSENT), List.of(), false, 0)));
+    }
+
+    /** Plants the faults that only change, delay or leave out a call. */
+    private Storage misinformed(String node, Storage real) {
+        return new TamperedStorage(real)
+                .on(
+                        HomeCall.PrepareStop.class,
+                        call -> planted == Planted.NO_HANDOVER
+                                ? CompletableFuture.completedFuture(Outcome.done(List.of()))
+                                : real.call(call))
+                .on(
+                        Requests.Apply.class,
+                        call -> real.call(
+                                planted == Planted.UNFENCED_DELTAS
+                                        ? new Requests.Apply(
+                                                call.placement(), call.delta(), call.requestId(), call.deadlineNanos())
+                                        : call))
+                .on(
+                        Requests.Execute.class,
+                        call -> planted == Planted.LATE_TIME && node.equals("n1")
+                                ? CompletableFuture.supplyAsync(
+                                                () -> call,
+                                                task -> c.node(node)
+                                                        .machine()
+                                                        .endpoint()
+                                                        .scheduler()
+                                                        .schedule(task, 3 * SECOND))
+                                        .thenCompose(real::call)
+                                : real.call(call));
     }
 
     private Storage tampered(String node, Storage real) {
@@ -168,6 +238,8 @@ class FenceTest {
     @AfterEach
     void nothingIsViolated() {
         planted = Planted.NOTHING;
+        isN1Missed = false;
+        hasN1StoodStill = false;
         deaf = "";
         drawing.clear();
         c.close();
@@ -305,6 +377,47 @@ class FenceTest {
         assertThat(run("n2", "llen")).isEqualTo(Reply.of(2));
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"NOTHING", "NO_HANDOVER"})
+    void nobodyWaitsForTheLeasesOfAHomeThatStops(Planted fault) {
+        start(SimulatedCluster.Setup.of(3), fault);
+        drawThroughAllBut("n1");
+
+        c.node("n1").stop();
+        c.pass(2 * SECOND);
+
+        assertThat(longestNanos < 300 * MILLI).isEqualTo(fault == Planted.NOTHING);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NOTHING", "ENDLESS_LEASE"})
+    void aHomeThatWasReplacedUnawaresAnswersNoRead(Planted fault) {
+        drawOneAndMissTheHome();
+        planted = fault;
+        assertThat(run("n2", "incr")).isEqualTo(Reply.of(2));
+
+        assertThat(run("n1", "get")).isEqualTo(Reply.text(fault == Planted.NOTHING ? "2" : "1"));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NOTHING", "UNFENCED_DELTAS"})
+    void aHomeThatReliesOnAnEndedLeaseGetsNoWriteAcknowledged(Planted fault) {
+        drawOneAndMissTheHome();
+        hasN1StoodStill = true;
+        planted = fault;
+        assertThat(run("n2", "incr")).isEqualTo(Reply.of(2));
+
+        assertThat(run("n1", "incr").equals(Reply.of(2))).isEqualTo(fault != Planted.NOTHING);
+    }
+
+    private void drawOneAndMissTheHome() {
+        start(3);
+        assertThat(run("n1", "incr")).isEqualTo(Reply.of(1));
+        c.pass(20 * MILLI);
+        isN1Missed = true;
+        deaf = "n1";
+    }
+
     @Test
     void aReplicaConfirmsNoDeltaOfAHomeThatWasReplaced() {
         start(3);
@@ -377,23 +490,30 @@ class FenceTest {
         c.pass(20 * MILLI);
     }
 
-    @Test
-    void aRestartedReplicaDoesNotBringAnEndedEpochBack() {
+    /** At first, a home that may lag also has the key read at a quorum. */
+    @ParameterizedTest
+    @CsvSource({"3, NOTHING", "40, NOTHING", "40, OLD_PROMISE"})
+    void aRestartedReplicaDoesNotBringAnEndedEpochBack(int seconds, Planted fault) {
         start(3);
         run("n1", "incr");
+        c.pass(20 * MILLI);
+        planted = fault;
         c.cut("n1", "n2", "n3");
+        deaf = "n1";
+        isN1Missed = true;
         c.pass(2 * SECOND);
         assertThat(run("n2", "incr")).isEqualTo(Reply.of(2));
         c.node("n3").restart(_ -> {});
         c.pass(3 * SECOND);
-        c.node("n2").kill();
-        deaf = "n1";
-        c.heal();
-        c.pass(3 * SECOND);
 
-        assertThat(List.of(run("n1", "get"), run("n1", "get")))
-                .doesNotContain(Reply.text("1"))
-                .endsWith(Reply.text("2"));
+        c.node("n2").kill();
+        isN1Missed = false;
+        c.heal();
+        c.pass(seconds * SECOND);
+
+        List<Reply> read = List.of(run("n1", "get"), run("n1", "get"));
+        assertThat(read.contains(Reply.text("1"))).isEqualTo(fault != Planted.NOTHING);
+        assertThat(read).endsWith(Reply.text(fault == Planted.NOTHING ? "2" : "1"));
     }
 
     @ParameterizedTest
@@ -448,26 +568,30 @@ class FenceTest {
         }
     }
 
-    @Test
-    void aCommandThatHasWaitedAtAReplacedHomeDoesNotTakeALockFromItsOwner() {
+    @ParameterizedTest
+    @EnumSource(names = {"NOTHING", "LATE_TIME"})
+    void aCommandThatHasWaitedAtAReplacedHomeDoesNotTakeALockFromItsOwner(Planted fault) {
         start(3);
         run("n2", "get");
         assertThat(c.await(begin("n1", "get", new ProgramEpochs()))).isEqualTo(Reply.NIL);
+        planted = fault;
         var _ = begin("n1", "set late nx", null);
         c.cut("n1", "n2", "n3");
         assertThat(run("n2", "set owner nx")).isEqualTo(Reply.OK);
         assertThat(c.node("n1").has("k")).isEmpty();
         c.pass(3 * SECOND);
         assertThat(c.node("n1").has("k")).containsExactly("late");
+        planted = Planted.NOTHING;
 
         c.heal();
         c.settle();
 
-        assertThat(run("n2", "get")).isEqualTo(Reply.text("owner"));
+        assertThat(run("n2", "get")).isEqualTo(Reply.text(fault == Planted.NOTHING ? "owner" : "late"));
     }
 
-    @Test
-    void aScriptDoesNotWriteByWhatItHasReadAtAHomeThatWasReplaced() {
+    @ParameterizedTest
+    @EnumSource(names = {"NOTHING", "FORGOTTEN_EPOCHS"})
+    void aScriptDoesNotWriteByWhatItHasReadAtAHomeThatWasReplaced(Planted fault) {
         start(5);
         String home = homeOfKey();
         String other = home.equals("n1") ? "n2" : "n1";
@@ -477,9 +601,11 @@ class FenceTest {
         c.node(home).kill();
         assertThat(run(other, "set theirs nx")).isEqualTo(Reply.OK);
 
-        assertThat(c.await(begin(other, "set mine", epochs))).asString().contains("NotApplied", "was replaced");
-        assertThat(epochs.isBroken()).isTrue();
-        assertThat(run(other, "get")).isEqualTo(Reply.text("theirs"));
+        boolean isRight = fault == Planted.NOTHING;
+        Reply reply = c.await(begin(other, "set mine", isRight ? epochs : new ProgramEpochs()));
+        assertThat(reply).asString().containsPattern(isRight ? "NotApplied.*was replaced" : "OK");
+        assertThat(epochs.isBroken()).isEqualTo(isRight);
+        assertThat(run(other, "get")).isEqualTo(Reply.text(isRight ? "theirs" : "mine"));
     }
 
     @Test
