@@ -460,15 +460,16 @@ final class CommandCoordination {
                 : doubted != null && staged.hasPartAt(doubted) ? doubted : staged.originFor(command.key());
     }
 
-    private boolean hasWritten(Key key) {
+    /** A copy of such a key would wait at the replica until the program has ended. */
+    private boolean mayHaveStaged(Key key, NodeId node) {
         StagedWrites staged = sequence.operation().staged();
-        return staged != null && staged.hasWritten(key);
+        return staged != null && (staged.hasWritten(key) || node.equals(route.doubted()));
     }
 
     private boolean needsCatchUp(PartitionId partition, NodeId node, KeyRequest command) {
         return !(command instanceof LatchRequest)
                 && (targets.mayLag(partition, node) || isRetryAt(node, command))
-                && !hasWritten(command.key());
+                && !mayHaveStaged(command.key(), node);
     }
 
     /** Whether a writing command is known to have been sent before, and perhaps to another replica than this one. */
@@ -579,8 +580,9 @@ final class CommandCoordination {
         }
         return switch (delivery) {
             case AT_COMMIT -> {
-                effects.add(new CommandEffect.Stage(
-                        new StagedWrites.Write((Command) commands.get(index), node, execution)));
+                // The next command is routed before any effect is carried out, and its route depends on this write.
+                Objects.requireNonNull(sequence.operation().staged())
+                        .add(new StagedWrites.Write((Command) commands.get(index), node, execution));
                 yield new Result.Done<>(executed(execution, 0));
             }
             case NONE -> new Result.Done<>(executed(execution, 1));

@@ -5,7 +5,6 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.Result;
-import io.dotkv.replication.api.StagedWrites;
 import io.dotkv.replication.coordinate.RunningCoordination;
 import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.Requests;
@@ -45,9 +44,6 @@ sealed interface CommandEffect {
 
     /** Send all changes of one call to the other replicas, in one call for each replica. */
     record SpreadAll(List<Spread> changes) implements CommandEffect, RunningCoordination.Call {}
-
-    /** Keep a change that is not durable yet for the commit of its program. */
-    record Stage(StagedWrites.Write write) implements CommandEffect {}
 
     /** Answer with the results so far. The commands without a result have not begun. */
     record Answer(List<Result<Executed>> results) implements CommandEffect, RunningCoordination.Reply {}

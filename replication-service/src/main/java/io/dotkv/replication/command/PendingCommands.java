@@ -145,8 +145,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
             case CommandEffect.Pause(long nanos) -> pause(nanos);
             case CommandEffect.Spread spread -> spread(spread);
             case CommandEffect.SpreadAll spread -> spread(spread);
-            case CommandEffect.Stage(StagedWrites.Write write) ->
-                Objects.requireNonNull(operation.staged()).add(write);
+
             case CommandEffect.Answer(List<Result<Executed>> results) -> answer(results);
         }
     }

@@ -29,7 +29,6 @@ import io.dotkv.replication.command.CommandEffect.CatchUp;
 import io.dotkv.replication.command.CommandEffect.Execute;
 import io.dotkv.replication.command.CommandEffect.Pause;
 import io.dotkv.replication.command.CommandEffect.Spread;
-import io.dotkv.replication.command.CommandEffect.Stage;
 import io.dotkv.replication.coordinate.EarlierAttempt;
 import io.dotkv.replication.coordinate.EarlierAttempt.NotFound;
 import io.dotkv.replication.coordinate.HeldRequest;
@@ -285,14 +284,35 @@ class CommandCoordinationTest {
 
     @Test
     void aStagedChangeIsAnsweredAtOnceAndSentNowhere() {
-        CommandCoordination run = of(1, new StagedWrites(false), "incr a");
+        StagedWrites staged = new StagedWrites(false);
+        CommandCoordination run = of(1, staged, "incr a");
         run.proceed(targets, 0);
 
         assertThat(run.executed(call(A, 0, 1), done(CHANGE), 0))
-                .containsExactly(
-                        new Stage(stagedAt(A).all().getFirst()),
-                        new Answer(List.of(new Result.Done<>(
-                                new Executed(Reply.OK, Executed.Effect.CHANGED, 0, CHANGE.delta())))));
+                .containsExactly(new Answer(List.of(
+                        new Result.Done<>(new Executed(Reply.OK, Executed.Effect.CHANGED, 0, CHANGE.delta())))));
+        assertThat(staged.all()).isEqualTo(stagedAt(A).all());
+    }
+
+    @Test
+    void aKeyIsNotCopiedToAReplicaAtWhichTheProgramHasWrittenIt() {
+        lagging.add(A);
+        CommandCoordination run = of(2, new StagedWrites(true), "incr a", "decr a");
+        assertThat(run.proceed(targets, 0)).containsExactly(new CatchUp(A, Key.of("a"), ""));
+        run.caughtUp(A, NotFound.UNCHECKED);
+
+        assertThat(run.executed(call(A, 0, 1), done(CHANGE), 0)).singleElement().isInstanceOf(Execute.class);
+    }
+
+    @Test
+    void aKeyIsNotCopiedToAReplicaAtWhichTheProgramMayHaveWrittenIt() {
+        lagging.add(A);
+        CommandCoordination run = of(1, new StagedWrites(true), "incr a");
+        run.proceed(targets, 0);
+        run.caughtUp(A, NotFound.UNCHECKED);
+        run.executed(call(A, 0, 1), LOST, 0);
+
+        assertThat(run.proceed(targets, 0)).singleElement().isInstanceOf(Execute.class);
     }
 
     @Test
