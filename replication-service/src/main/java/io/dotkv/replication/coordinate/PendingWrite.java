@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -207,7 +208,9 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
 
     /** Begins after a {@link KeyCatchUp} of the replica that is asked to coordinate. */
     public CompletionStage<Result<AppliedWrite>> startAfterCatchUp() {
-        var _ = KeyCatchUp.of(write, coordinator(), topology, port).thenAccept(this::caughtUp);
+        var _ = KeyCatchUp.of(write, coordinator(), topology, port)
+                .thenAccept(port.timers()
+                        .<EarlierAttempt>until(write.deadlineNanos(), NotFound.UNANSWERED, this::caughtUp));
         return result;
     }
 
@@ -261,8 +264,8 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
                 .orElse(0);
         mutation = decoded.within(read.row().context());
         Delta state = ReadCoordination.repair(write.key(), read.row());
-        replicas.get(first)
-                .apply(new Requests.Apply(topology.placement(), state, "", write.deadlineNanos()), outcome -> {
+        Consumer<Outcome<Confirmation>> taker = port.timers()
+                .until(write.deadlineNanos(), Outcome.unknown("its replica has not answered in time"), outcome -> {
                     topology.saw(outcome);
                     var _ = outcome instanceof Outcome.Done<Confirmation>
                             ? start(() -> coordination.startAt(1L << first))
@@ -271,6 +274,7 @@ public final class PendingWrite extends RunningCoordination<WriteEffect> impleme
                                     FailureMessages.subject(write) + " was not done: " + outcome.trouble()
                                             + ". Retry."));
                 });
+        replicas.get(first).apply(new Requests.Apply(topology.placement(), state, "", write.deadlineNanos()), taker);
     }
 
     /** No replica has got the state of the key. A write without a condition can do without it. */

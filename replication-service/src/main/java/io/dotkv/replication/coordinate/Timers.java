@@ -3,8 +3,10 @@ package io.dotkv.replication.coordinate;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.ports.Scheduler;
 import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +68,23 @@ public final class Timers {
     /** Runs a task on the scheduler after a pause. For rare ones. */
     public Scheduler.Cancellable run(Runnable task, long delayNanos) {
         return scheduler.schedule(task, delayNanos);
+    }
+
+    /** Passes the first value on that the returned consumer gets, or {@code late} if none has come by that time. */
+    <T> Consumer<T> until(long dueNanos, T late, Consumer<T> taker) {
+        CompletableFuture<T> first = new CompletableFuture<>();
+        Alarm alarm = new Alarm() {
+            @Override
+            protected void ring() {
+                first.complete(late);
+            }
+        };
+        set(alarm, dueNanos);
+        var _ = first.thenAccept(value -> {
+            stop(alarm);
+            taker.accept(value);
+        });
+        return first::complete;
     }
 
     private void turn() {
