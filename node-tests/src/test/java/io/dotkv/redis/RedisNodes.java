@@ -3,23 +3,22 @@ package io.dotkv.redis;
 import com.google.common.base.Suppliers;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import io.dotkv.kernel.testkit.Ports;
 import io.dotkv.kernel.testkit.Until;
 import io.dotkv.launcher.RespClient;
 import io.dotkv.launcher.node.EmbeddedNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** A cluster of nodes on the memory engine in this process, each with its Redis port. */
 public final class RedisNodes implements AutoCloseable {
@@ -47,7 +46,9 @@ public final class RedisNodes implements AutoCloseable {
     public static RedisNodes start(int count, String... options) {
         try {
             RedisNodes cluster = new RedisNodes(Files.createTempDirectory("dotkv-redis"));
-            List<String> addresses = freeAddresses(count);
+            List<String> addresses = Stream.generate(() -> "127.0.0.1:" + Ports.free(1))
+                    .limit(count)
+                    .toList();
             Set<String> names = new TreeSet<>();
             for (String address : addresses) {
                 String name = "n" + (names.size() + 1);
@@ -75,16 +76,6 @@ public final class RedisNodes implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    private static List<String> freeAddresses(int count) throws IOException {
-        Set<String> addresses = new LinkedHashSet<>();
-        while (addresses.size() < count) {
-            try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-                addresses.add("127.0.0.1:" + socket.getLocalPort());
-            }
-        }
-        return List.copyOf(addresses);
     }
 
     /** The first is 0. */
