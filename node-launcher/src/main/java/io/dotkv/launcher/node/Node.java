@@ -331,6 +331,7 @@ final class Node {
         boolean now = isServing() && !isFilling && pod.stream().allMatch(PodSupervisor::isReady);
         if (now != serving) {
             serving = now;
+            redis.ifPresent(RedisServices::servingChanged);
             server.setServing(now);
             LOG.info("node {} {}", settings.name(), now ? "serves requests" : "does not serve requests");
         }

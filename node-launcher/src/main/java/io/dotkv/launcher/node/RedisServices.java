@@ -252,6 +252,10 @@ final class RedisServices {
         return register.isReady();
     }
 
+    void servingChanged() {
+        shard.lookNow();
+    }
+
     void start() throws IOException {
         register.start();
         if (unconfirmed != null) {

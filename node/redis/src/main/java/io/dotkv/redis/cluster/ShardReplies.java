@@ -100,12 +100,15 @@ public record ShardReplies(List<ClusterShard> listed, UnaryOperator<HostPort> sh
         String flags = (member.isOwn() ? "myself," : "")
                 + (isPrimary ? "master" : "slave")
                 + (member.isFailed() ? ",fail" : "");
+        // If a replica takes some slots of its primary, Redisson goes on reading the other slots there.
+        // It ignores a replica that names no primary.
+        boolean namesPrimary = !isPrimary && listed.size() == 1;
         String line = String.join(
                 " ",
                 member.id(),
                 endpointOf(shown.apply(member.address())) + "@0",
                 flags,
-                isPrimary ? "-" : shard.primary().id(),
+                namesPrimary ? shard.primary().id() : "-",
                 "0 0 0 connected");
         return isPrimary ? line + " " + shard.slots() : line;
     }

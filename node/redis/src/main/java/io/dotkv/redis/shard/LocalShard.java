@@ -82,6 +82,13 @@ public final class LocalShard {
         return new ShardClient(this, reachedHost);
     }
 
+    /** Takes note at once that the node has begun or ceased to serve. */
+    public synchronized void lookNow() {
+        if (isOpen) {
+            look(ports.clock().monotonicNanos());
+        }
+    }
+
     private synchronized void lookAgainAndAgain() {
         if (isOpen) {
             var _ = ports.scheduler().schedule(this::lookAgainAndAgain, LOOK_NANOS);

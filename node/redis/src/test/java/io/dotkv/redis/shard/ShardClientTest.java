@@ -12,6 +12,7 @@ import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.RedisSlots;
 import io.dotkv.net.HostPort;
 import io.dotkv.redis.SessionClient;
+import io.dotkv.redis.cluster.ClusterShard;
 import io.dotkv.redis.cluster.SlotSet;
 import io.dotkv.redis.shard.SimulatedShards.Tampering;
 import java.time.Duration;
@@ -42,6 +43,23 @@ final class ShardClientTest {
         assertThat(keys.stream().map(_ -> client.read())).containsExactly("2", "3", MOVED, "4");
         assertThat(shards.share(0).passedOn()).isZero();
         shards.redis.client().expect("GET " + OTHER + " > v");
+    }
+
+    @Test
+    void aReplicaNamesItsPrimaryOnlyIfThereIsOneShard() {
+        shards.homes[0] = SlotSet.NONE;
+        shards.homes[1] = SimulatedShards.third(0).with(SimulatedShards.third(1));
+        shards.settle();
+        assertThat(nodesAt(2)).contains("db:1@0 slave - ");
+
+        shards.homes[1] = SlotSet.ALL;
+        shards.homes[2] = SlotSet.NONE;
+        shards.settle();
+        assertThat(nodesAt(2)).contains("db:1@0 slave " + ClusterShard.idOf(new HostPort("db", 2)));
+    }
+
+    private String nodesAt(int node) {
+        return SessionClient.text(shards.share(node).replies().orElseThrow().nodes());
     }
 
     @Test
