@@ -142,7 +142,7 @@ record TopologyTargets(Topology topology, Consistency level, LagCheck lag, Homes
 
     /** Whether a node comes first for the keys of all requests, and no other one is known to be their home still. */
     boolean isFirstForAll(NodeId node, List<? extends KeyRequest> requests) {
-        for (KeyRequest request : hasCommonHome() ? requests.subList(0, 1) : requests) {
+        for (KeyRequest request : requests) {
             PartitionId partition = partitionOf(request.key());
             if (!topology.ranked(partition, level).getFirst().node().equals(node)
                     || !node.equals(preferred(partition, _ -> true))) {

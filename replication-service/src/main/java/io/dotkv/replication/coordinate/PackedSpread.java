@@ -110,7 +110,13 @@ public record PackedSpread(
                     } else if (!isPackedUnder(newest)) {
                         home.beforeSplit(maySplit -> {
                             if (maySplit) {
-                                spreadEach(writes.all(), topology, single -> single.startDurable(origin, fence), onEnd);
+                                spreadEach(
+                                        writes.all(), topology, single -> single.startDurable(origin, fence), least -> {
+                                            if (least instanceof Result.Done) {
+                                                home.replicated();
+                                            }
+                                            onEnd.accept(least);
+                                        });
                             } else {
                                 onEnd.accept(result.map(_ -> 0));
                             }

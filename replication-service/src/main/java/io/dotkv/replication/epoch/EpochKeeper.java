@@ -186,7 +186,7 @@ final class EpochKeeper {
                 }
             }
             return catchUp(trials).thenAccept(caughtUp -> {
-                observations.compared(behind | failed(trials, caughtUp), clock.monotonicNanos());
+                observations.compared(behind, failed(trials, caughtUp), clock.monotonicNanos());
                 progress = Progress.MADE;
             });
         });

@@ -24,12 +24,16 @@ final class HomeObservations {
     private static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long DRAIN_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(6);
 
+    /** A busy home refuses some pulls, so a successor is passed over only after this many have failed in a row. */
+    private static final int TRIALS = 4;
+
     private final HomeGroup group;
     private final long[] missedSinceNanos;
     private long missed;
     private long polledNanos;
     private long behind;
     private long comparedNanos;
+    private int failedTrials;
     private long lacking;
     private long lackingSinceNanos;
     private HomeEpoch highest = HomeEpoch.NONE;
@@ -69,9 +73,13 @@ final class HomeObservations {
         return nowNanos - comparedNanos < REMEMBERED_NANOS;
     }
 
-    void compared(long foundBehind, long nowNanos) {
-        behind = foundBehind;
-        comparedNanos = nowNanos;
+    /** @param failed the set of the replicas that have just failed to take the events of the present home */
+    void compared(long foundBehind, long failed, long nowNanos) {
+        failedTrials = failed == 0 ? 0 : Math.min(failedTrials + 1, TRIALS);
+        if (failed == 0 || failedTrials == TRIALS) {
+            behind = foundBehind | failed;
+            comparedNanos = nowNanos;
+        }
     }
 
     /** @param homes the set of the homes that have just failed to catch up, as a full one does */

@@ -40,7 +40,7 @@ class ScriptsDuringMovesTest {
     private long longestNanos;
 
     @ParameterizedTest
-    @CsvSource({"a b c d e f, 0", "a b c d e f, 60", "abc def, 0", "abc def, 60"})
+    @CsvSource({"a b c d e f, 0", "a b c d e f, 60", "abc def, 0", "abc def, 60", "aabcdefghijk, 0"})
     void noScriptFailsAndNoNumberComesTwice(String keysOfScripts, int diskMillis) {
         c.commanded("a", "b", "c", "d", "e", "f");
         c.nodes().forEach(node -> node.machine().disk().slowDown(diskMillis * MILLI));

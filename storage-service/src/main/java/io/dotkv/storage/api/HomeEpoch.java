@@ -4,6 +4,7 @@ import io.dotkv.kernel.encoding.ByteReader;
 import io.dotkv.kernel.encoding.ByteWriter;
 import io.dotkv.kernel.encoding.MalformedException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A period in which one node, the <i>home</i>, runs the commands of a partition in a region. An epoch is in force while
@@ -16,6 +17,17 @@ public record HomeEpoch(long counter, int home) implements Comparable<HomeEpoch>
 
     /** The epoch of a replica that has promised none, and of a request that no promise stops. */
     public static final HomeEpoch NONE = new HomeEpoch(0, 0);
+
+    /** Each command compares epochs, and the generated method is slow until it is fully compiled. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof HomeEpoch epoch && counter == epoch.counter && home == epoch.home;
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * Long.hashCode(counter) + home;
+    }
 
     public boolean isNone() {
         return counter == 0;

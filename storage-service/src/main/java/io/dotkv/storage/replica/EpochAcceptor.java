@@ -106,6 +106,10 @@ public final class EpochAcceptor {
         return now == Gate.DRAINING && clock.monotonicNanos() - drainUntilNanos >= 0 ? Gate.OPEN : now;
     }
 
+    public boolean isDraining(Clock clock) {
+        return gate != Gate.OPEN && clock.monotonicNanos() - drainUntilNanos < 0;
+    }
+
     /** Whether a later promise has ended the epoch, so that its deltas are not confirmed. */
     public boolean hasEnded(HomeEpoch epoch) {
         return epoch.isEndedBy(epochs);

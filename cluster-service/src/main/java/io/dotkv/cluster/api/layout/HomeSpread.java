@@ -37,12 +37,16 @@ public final class HomeSpread {
         }
     }
 
-    /** For each partition, the number of its home. */
+    /** For each partition, the number of its home. If all move to the same replicas, that is their common home. */
     public static int[] of(NumberedLayout layout, Regions regions, String region) {
-        return of(IntStream.range(0, layout.partitions())
+        int[][] replicas = IntStream.range(0, layout.partitions())
                 .mapToObj(partition -> layout.placementOf(partition).next())
                 .map(next -> regions.isOn() ? regions.serving(next, region) : next)
-                .toArray(int[][]::new));
+                .toArray(int[][]::new);
+        int[] common = HomeOrder.of(layout, partition -> replicas[partition]);
+        return common.length == 0
+                ? of(replicas)
+                : Arrays.stream(replicas).mapToInt(_ -> common[0]).toArray();
     }
 
     static int[] of(int[][] replicas) {

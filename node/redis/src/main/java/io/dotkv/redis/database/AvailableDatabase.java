@@ -11,6 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 final class AvailableDatabase implements Database {
 
     private static final int MAX_RUNS = 32;
+
+    /** The pause of a program that waits until all its partitions have been handed to their common home. */
+    private static final long BETWEEN_HOMES_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
 
     private final Databases databases;
     private final int number;
@@ -92,10 +96,8 @@ final class AvailableDatabase implements Database {
                 return CompletableFuture.completedFuture(reply);
             }
             // After a move, keys that prefer one home can have different ones for some seconds.
-            if (run.hasLeftItsHome()
-                    || (path.reach() == ProgramPath.Reach.ONE_FOR_NAMED
-                            && run.wasGivenUp()
-                            && runsLeft < MAX_RUNS - 2)) {
+            boolean isBetweenHomes = run.wasGivenUp() && runsLeft < MAX_RUNS - 2;
+            if (run.hasLeftItsHome() || (path.reach() == ProgramPath.Reach.ONE_FOR_NAMED && isBetweenHomes)) {
                 return runLatched(
                         caller,
                         new ProgramPath(path.scope(), ProgramPath.Reach.SEVERAL),
@@ -107,9 +109,24 @@ final class AvailableDatabase implements Database {
             ProgramPath next = path.hasHome() ? pathOf(path.scope()) : path;
             SortedMap<Bytes, Bytes> more = new TreeMap<>(groups);
             run.keys().forEach(key -> more.putIfAbsent(KeySpace.groupOf(key.bytes()), key.bytes()));
-            return runLatched(
-                    caller, next, more.size() > ProgramPath.MAX_LATCHED_GROUPS ? groups : more, program, runsLeft - 1);
+            return pauseIf(isBetweenHomes, caller)
+                    .thenCompose(_ -> runLatched(
+                            caller,
+                            next,
+                            more.size() > ProgramPath.MAX_LATCHED_GROUPS ? groups : more,
+                            program,
+                            runsLeft - 1));
         });
+    }
+
+    private static CompletionStage<Void> pauseIf(boolean isWanted, Requester caller) {
+        CompletableFuture<Void> over = new CompletableFuture<>();
+        if (isWanted) {
+            caller.scheduler().schedule(() -> over.complete(null), BETWEEN_HOMES_NANOS);
+        } else {
+            over.complete(null);
+        }
+        return over;
     }
 
     private CompletionStage<List<Executed>> send(

@@ -61,9 +61,17 @@ final class EpochCalls {
                 .epochs()
                 .gateFor(epoch, own.node(), found.shard().clock())) {
             case OPEN -> true;
-            case DRAINING -> HomeDrain.endsClaim(call) || HomeDrain.hasLatch(found.state(), call.holder());
+            case DRAINING -> HomeDrain.endsClaim(call) || holdsUpDrain(found, call.holder());
             case CLOSED -> false;
         };
+    }
+
+    /** Latches in partitions that stay do not count, or new programs would begin there and never let a drain end. */
+    private static boolean holdsUpDrain(StorageState.Found found, long holder) {
+        return holder != 0
+                && found.state().held().stream()
+                        .anyMatch(replica -> replica.holds().latches().isAnyHeldBy(holder)
+                                && replica.epochs().isDraining(found.shard().clock()));
     }
 
     void assigned(StorageState state) {

@@ -70,7 +70,7 @@ final class HomeDrain {
         return clock.monotonicNanos() - drain.untilNanos < 0;
     }
 
-    static boolean hasLatch(StorageState state, long holder) {
+    private static boolean hasLatch(StorageState state, long holder) {
         return holder != 0
                 && state.held().stream()
                         .anyMatch(replica -> replica.holds().latches().isAnyHeldBy(holder));
