@@ -24,16 +24,19 @@ final class HomeObservations {
     private static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long DRAIN_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(6);
 
-    /** A busy home refuses some pulls, so a successor is passed over only after this many have failed in a row. */
-    private static final int TRIALS = 4;
-
     private final HomeGroup group;
     private final long[] missedSinceNanos;
     private long missed;
     private long polledNanos;
     private long behind;
     private long comparedNanos;
-    private int failedTrials;
+
+    /**
+     * The replicas that have failed their last trial. A busy home refuses some pulls, so others hear only of two in a
+     * row.
+     */
+    private long failed;
+
     private long lacking;
     private long lackingSinceNanos;
     private HomeEpoch highest = HomeEpoch.NONE;
@@ -73,13 +76,11 @@ final class HomeObservations {
         return nowNanos - comparedNanos < REMEMBERED_NANOS;
     }
 
-    /** @param failed the set of the replicas that have just failed to take the events of the present home */
-    void compared(long foundBehind, long failed, long nowNanos) {
-        failedTrials = failed == 0 ? 0 : Math.min(failedTrials + 1, TRIALS);
-        if (failed == 0 || failedTrials == TRIALS) {
-            behind = foundBehind | failed;
-            comparedNanos = nowNanos;
-        }
+    /** @param failedNow the set of the replicas that have just failed to take the events of the present home */
+    void compared(long foundBehind, long failedNow, long nowNanos) {
+        behind = foundBehind | (failed & failedNow);
+        failed = failedNow;
+        comparedNanos = nowNanos;
     }
 
     /** @param homes the set of the homes that have just failed to catch up, as a full one does */
@@ -135,7 +136,8 @@ final class HomeObservations {
         }
         long drainedNanos = nowNanos - drainBeganNanos;
         return new EpochPlan.Circumstances(
-                new HomeRanking(stopping, partial, behindAt(nowNanos), avoided),
+                new HomeRanking(
+                        stopping, partial, behindAt(nowNanos) | (knowsWhoIsBehind(nowNanos) ? failed : 0), avoided),
                 nowNanos - highestSinceNanos < PROPOSAL_NANOS + 2 * poll.tookNanos(),
                 poll.tookNanos() < EpochRequest.LEASE_NANOS,
                 stopping != 0 || drainedNanos < EpochRequest.DRAIN_NANOS || drainedNanos >= DRAIN_AGAIN_NANOS);
