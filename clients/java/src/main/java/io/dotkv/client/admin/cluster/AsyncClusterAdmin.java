@@ -5,6 +5,7 @@ import io.dotkv.client.call.DotKvException;
 import io.dotkv.client.call.Endpoint;
 import io.dotkv.client.call.ErrorCode;
 import io.dotkv.client.call.RefusedException;
+import io.dotkv.client.call.UnknownOutcomeException;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.client.internal.Call;
 import io.dotkv.client.internal.Caller;
@@ -132,12 +133,28 @@ public final class AsyncClusterAdmin {
                 revision -> afterRuleChange(database, rule, revision));
     }
 
+    /** The change goes on without this client, so a failure of the call must not say that nothing was done. */
+    private CompletableFuture<GetDatabasesResponse> databasesDuringChange() {
+        CompletableFuture<GetDatabasesResponse> call = caller.call(DATABASES);
+        return Stages.cancelling(
+                call,
+                call.exceptionallyCompose(thrown -> CompletableFuture.failedFuture(
+                        Stages.causeOf(thrown) instanceof DotKvException failure
+                                ? new UnknownOutcomeException(
+                                        "the change has begun, and its outcome is unknown: " + failure.getMessage(),
+                                        failure.code(),
+                                        failure.reason(),
+                                        failure.endpoint().orElse(null),
+                                        "")
+                                : thrown)));
+    }
+
     private CompletableFuture<RuleOutcome> afterRuleChange(int database, String rule, long revision) {
         long endNanos = System.nanoTime() + RULE_PATIENCE.toNanos();
         CompletableFuture<GetDatabasesResponse> last = Polling.until(
                 caller,
                 PAUSE,
-                before -> caller.call(DATABASES),
+                before -> databasesDuringChange(),
                 all -> (all.getRevision() >= revision
                                 && all.getDatabases(database)
                                         .getNextPartitionBy()
@@ -154,7 +171,7 @@ public final class AsyncClusterAdmin {
         CompletableFuture<GetDatabasesResponse> last = Polling.until(
                 caller,
                 PAUSE,
-                before -> caller.call(DATABASES),
+                before -> databasesDuringChange(),
                 all -> (all.getRevision() >= revision
                                 && !all.getDatabases(database).hasNextRegion())
                         || System.nanoTime() - endNanos >= 0);
