@@ -467,8 +467,10 @@ final class CommandCoordination {
     }
 
     private boolean needsCatchUp(PartitionId partition, NodeId node, KeyRequest command) {
+        // A home that was fit for the first attempt is fit for its retry, for which a program may be waiting there.
+        boolean wasFit = node.equals(route.doubted()) && targets.isFenced(partition);
         return !(command instanceof LatchRequest)
-                && (targets.mayLag(partition, node) || isRetryAt(node, command))
+                && ((!wasFit && targets.mayLag(partition, node)) || isRetryAt(node, command))
                 && !mayHaveStaged(command.key(), node);
     }
 

@@ -127,7 +127,7 @@ final class CommandSteps {
         long nowNanos = request.holder() == 0 ? 0 : shard.clock().monotonicNanos();
         blocker = holders.enter(holds, command, request.holder(), isUndoable(command), nowNanos);
         if (blocker != null) {
-            return null;
+            return repeatedPastHolder(id, command, replica);
         }
         if (!request.mode().epoch().isNone()) {
             replica.retries().settle(key, own, shard.clock());
@@ -175,6 +175,20 @@ final class CommandSteps {
                 shard.alsoChanged(replica);
             }
         }
+    }
+
+    /**
+     * The earlier attempt of a retry whose key is held; null if the command has to wait. The holder may itself wait
+     * until that attempt is at a majority.
+     */
+    private @Nullable Execution repeatedPastHolder(CommandId id, Command command, Replica replica) {
+        Execution earlier = request.holder() == 0
+                        && request.mode().mayBeRetry()
+                        && !request.mode().epoch().isNone()
+                ? earlierAttempt(id, command, ArgumentDigest.of(command), replica)
+                : null;
+        awaitsBatch |= earlier != null;
+        return earlier;
     }
 
     private Execution execute(Command command, CommandId id, StorageState.Found found, Actor own, long heldNanos) {
