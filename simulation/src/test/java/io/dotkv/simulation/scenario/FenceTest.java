@@ -5,6 +5,7 @@ import static io.dotkv.simulation.SimulatedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Sets;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Executed;
@@ -31,6 +32,7 @@ import io.dotkv.storage.api.HomeEpoch;
 import io.dotkv.storage.api.HomePromise;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PartitionClock;
+import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
 import java.util.ArrayList;
@@ -81,7 +83,11 @@ class FenceTest {
         /** A program forgets the epochs of its earlier commands. */
         FORGOTTEN_EPOCHS,
         /** A command at n1 gets its time only after its wait. */
-        LATE_TIME
+        LATE_TIME,
+        /** A replica that is too busy to answer a poll is taken for gone. */
+        SLOW_IS_GONE,
+        /** A home is not told that the former one may have run the command. */
+        UNMARKED_REPEAT
     }
 
     private Planted planted = Planted.NOTHING;
@@ -89,6 +95,9 @@ class FenceTest {
     private boolean losesDeltas;
     /** The other nodes find no replica at n1, which does not notice that. */
     private boolean isN1Missed;
+
+    /** What becomes of the polls at n1 while that is overloaded. */
+    private @Nullable CompletionStage<Outcome<HomeCall.PollAnswer>> slowAnswer;
 
     private boolean hasN1StoodStill;
     private int polls;
@@ -107,7 +116,7 @@ class FenceTest {
         c = SimulatedCluster.of(setup.with(new FaultHooks() {
             @Override
             public Storage client(NodeId caller, NodeId node, Storage real) {
-                Storage tampered = tampered(node.name(), misinformed(node.name(), real));
+                Storage tampered = tampered(node.name(), misinformed(node.name(), slowed(node.name(), real)));
                 return new TamperedStorage(tampered)
                         .on(
                                 HomeCall.Poll.class,
@@ -137,6 +146,30 @@ class FenceTest {
                 Collections.nCopies(call.requests().size(), HomePromise.ABSENT), List.of(), false, 0)));
     }
 
+    private Storage slowed(String node, Storage real) {
+        return new TamperedStorage(real).on(HomeCall.Poll.class, call -> {
+            if (slowAnswer == null || !node.equals("n1")) {
+                return real.call(call);
+            }
+            return planted == Planted.SLOW_IS_GONE ? absent(call) : slowAnswer;
+        });
+    }
+
+    private static Requests.Execute unmarked(Requests.Execute call) {
+        Requests.Execute.Mode mode = call.mode();
+        Set<Requests.Execute.Option> options =
+                Sets.difference(mode.options(), Set.of(Requests.Execute.Option.HAS_ASKED));
+        return new Requests.Execute(
+                call.placement(),
+                call.requests(),
+                call.id(),
+                call.holder(),
+                call.instantMillis(),
+                new Requests.Execute.Mode(mode.retries(), mode.durability(), options, mode.epoch()),
+                call.deadlineNanos(),
+                call.onStaged());
+    }
+
     /** Plants the faults that only change, delay or leave out a call. */
     private Storage misinformed(String node, Storage real) {
         return new TamperedStorage(real)
@@ -163,7 +196,7 @@ class FenceTest {
                                                         .scheduler()
                                                         .schedule(task, 3 * SECOND))
                                         .thenCompose(real::call)
-                                : real.call(call));
+                                : real.call(planted == Planted.UNMARKED_REPEAT ? unmarked(call) : call));
     }
 
     private Storage tampered(String node, Storage real) {
@@ -240,6 +273,7 @@ class FenceTest {
         planted = Planted.NOTHING;
         isN1Missed = false;
         hasN1StoodStill = false;
+        slowAnswer = null;
         deaf = "";
         drawing.clear();
         c.close();
@@ -467,9 +501,10 @@ class FenceTest {
     }
 
     /** The delta of the second increment has the sum of both, but not the write id of the first. */
-    @Test
-    void anIncrementIsNotRepeatedIfALaterOneHasBroughtItsAmount() {
-        start(3);
+    @ParameterizedTest
+    @EnumSource(names = {"NOTHING", "UNMARKED_REPEAT"})
+    void anIncrementIsNotRepeatedIfALaterOneHasBroughtItsAmount(Planted fault) {
+        start(SimulatedCluster.Setup.of(3), fault);
         run("n3", "get");
         run("n2", "get");
         c.cutOneWay("n1", "n2");
@@ -478,8 +513,8 @@ class FenceTest {
         assertThat(run("n3", "incr")).isEqualTo(Reply.of(2));
         c.node("n1").kill();
 
-        assertThat(c.await(first)).asString().contains("Unknown");
-        assertThat(run("n3", "incr")).isEqualTo(Reply.of(3));
+        assertThat(c.await(first).toString().contains("Unknown")).isEqualTo(fault == Planted.NOTHING);
+        assertThat(run("n3", "incr")).isEqualTo(Reply.of(fault == Planted.NOTHING ? 3 : 4));
     }
 
     private void leaveAtTheHome(String coordinator, String line) {
@@ -549,9 +584,14 @@ class FenceTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"set mine nx", "set mine nx px 600000", "setnx mine"})
-    void aLockThatOnlyTheFirstAttemptOfACommandHasWonNeverAppears(String line) {
-        start(3);
+    @CsvSource({
+        "set mine nx, NOTHING",
+        "set mine nx px 600000, NOTHING",
+        "setnx mine, NOTHING",
+        "set mine nx, UNMARKED_REPEAT"
+    })
+    void aLockThatOnlyTheFirstAttemptOfACommandHasWonNeverAppears(String line, Planted fault) {
+        start(SimulatedCluster.Setup.of(3), fault);
         run("n1", "set theirs");
         leaveAtTheHome("n1", "del");
         c.cutOneWay("n1", "n2");
@@ -563,9 +603,10 @@ class FenceTest {
 
         c.heal();
         for (int read = 0; read < 300; read++) {
-            assertThat(run("n2", "get")).isEqualTo(Reply.NIL);
+            replies.add(run("n2", "get"));
             c.pass(20 * MILLI);
         }
+        assertThat(replies).containsOnly(Reply.NIL, fault == Planted.NOTHING ? Reply.NIL : Reply.text("mine"));
     }
 
     @ParameterizedTest
@@ -637,6 +678,23 @@ class FenceTest {
         assertThat(c.nodes())
                 .map(node -> node.replication().home().changes())
                 .containsOnly(new CommandHome.Changes(0, 0, 0));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, NOTHING", "true, NOTHING", "false, SLOW_IS_GONE"})
+    void aHomeThatAnswersHeartbeatsButNoPollsIsNotReplaced(boolean refuses, Planted fault) {
+        start(SimulatedCluster.Setup.of(3), fault);
+        drawThrough("n2");
+        c.pass(SECOND);
+
+        slowAnswer = refuses
+                ? CompletableFuture.completedFuture(
+                        Outcome.refused(new Refusal(Refusal.Reason.OVERLOADED, 0, "it is busy")))
+                : new CompletableFuture<>();
+        c.pass((refuses ? 2 : 15) * SECOND);
+
+        assertThat(c.node("n2").replication().home().changes().takeovers() == 0).isEqualTo(fault == Planted.NOTHING);
+        assertThat(hasDuplicates()).isFalse();
     }
 
     @Test
