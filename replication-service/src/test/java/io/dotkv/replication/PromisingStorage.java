@@ -36,6 +36,7 @@ public final class PromisingStorage extends UnreachableStorage {
 
     public HomePromise.Standing standing = HomePromise.Standing.READY;
     public boolean isUp = true;
+    public boolean answersPolls = true;
     public boolean answersPulls = true;
     public boolean answersClocks = true;
     public int pullsToRefuse;
@@ -61,6 +62,9 @@ public final class PromisingStorage extends UnreachableStorage {
     public <R> CompletionStage<Outcome<R>> call(StorageCall<R> call) {
         return switch (call) {
             case HomeCall.Poll poll -> {
+                if (!answersPolls) {
+                    yield new CompletableFuture<>();
+                }
                 blamed.addAll(poll.avoided());
                 List<HomePromise> promises =
                         poll.requests().stream().map(this::take).toList();

@@ -166,7 +166,7 @@ final class EpochKeeper {
                 EpochPlan.ofAll(poll.tallies(), observations.circumstances(poll, nowNanos), leases::latestOf);
         renewLater();
         // Commands wait while a home has resigned, and the replicas were compared before it did.
-        CompletionStage<Void> change = observations.knowsWhoIsBehind(nowNanos)
+        CompletionStage<Void> change = observations.knowsWhoIsBehind(poll.sentNanos())
                         || plans.stream().anyMatch(plan -> plan.predecessors() != 0)
                         || plans.stream().noneMatch(EpochPlan::changesHome)
                 ? act(plans, poll.answers())

@@ -72,8 +72,9 @@ final class HomeObservations {
         return highest;
     }
 
-    boolean knowsWhoIsBehind(long nowNanos) {
-        return nowNanos - comparedNanos < REMEMBERED_NANOS;
+    /** A round asks this for the sending of its poll. Otherwise slow polls would outlast each comparison. */
+    boolean knowsWhoIsBehind(long atNanos) {
+        return atNanos - comparedNanos < REMEMBERED_NANOS;
     }
 
     /** @param failedNow the set of the replicas that have just failed to take the events of the present home */
@@ -137,7 +138,10 @@ final class HomeObservations {
         long drainedNanos = nowNanos - drainBeganNanos;
         return new EpochPlan.Circumstances(
                 new HomeRanking(
-                        stopping, partial, behindAt(nowNanos) | (knowsWhoIsBehind(nowNanos) ? failed : 0), avoided),
+                        stopping,
+                        partial,
+                        behindAt(nowNanos) | (knowsWhoIsBehind(poll.sentNanos()) ? behind | failed : 0),
+                        avoided),
                 nowNanos - highestSinceNanos < PROPOSAL_NANOS + 2 * poll.tookNanos(),
                 poll.tookNanos() < EpochRequest.LEASE_NANOS,
                 stopping != 0 || drainedNanos < EpochRequest.DRAIN_NANOS || drainedNanos >= DRAIN_AGAIN_NANOS);

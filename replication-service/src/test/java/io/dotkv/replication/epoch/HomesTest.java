@@ -66,6 +66,18 @@ class HomesTest {
         assertThat(homeOf(FIRST)).isNotEmpty();
     }
 
+    /** Member 1 has restarted. Each poll then waits for longer than a comparison of the replicas is remembered. */
+    @Test
+    void aMajorityBeginsAnEpochAlthoughALiveReplicaAnswersNoPoll() {
+        c.lease(FIRST, OF_N1, 2, 3);
+        c.lease(SECOND, OF_N1, 2, 3);
+        c.storage(2).answersPolls = false;
+
+        command(15_000);
+
+        assertThat(homeOf(FIRST)).isEqualTo("n1");
+    }
+
     @Test
     void aSuccessorThatFailsOneTrialIsNotBlamedAndTakesOverAfterTheNext() {
         beginAtN2WithEventsThatN1Lacks();
