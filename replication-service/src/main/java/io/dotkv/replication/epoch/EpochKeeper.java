@@ -17,11 +17,13 @@ import io.dotkv.storage.api.HomeEpoch;
 import io.dotkv.storage.api.HomePromise;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,8 +51,14 @@ final class EpochKeeper {
     private volatile boolean isRunning;
     private volatile boolean isOutdated;
 
-    /** How long the last poll has taken. Slow rounds pause longer, so that they add little to an overload. */
+    /**
+     * How long the last poll has taken. Slow rounds that change no home pause longer, so that they add little to an
+     * overload.
+     */
     private long pollNanos;
+
+    /** What a majority has promised in the last step. The next poll asks for its leases, which saves a further one. */
+    private Map<PartitionId, HomeEpoch> promised = Map.of();
 
     private int roundsLeft;
     private Scheduler.Cancellable renewal = () -> {};
@@ -126,26 +134,32 @@ final class EpochKeeper {
             if (goesOn) {
                 scheduler.schedule(
                         this::round,
-                        progress == Progress.MADE ? 0 : Math.clamp(pollNanos, PAUSE_NANOS, 5 * PAUSE_NANOS));
+                        switch (progress) {
+                            case MADE -> 0;
+                            case PENDING -> PAUSE_NANOS;
+                            case NONE -> Math.clamp(pollNanos, PAUSE_NANOS, 5 * PAUSE_NANOS);
+                        });
             }
         });
     }
 
     private CompletionStage<LeasePoll.Ended> poll() {
+        Map<PartitionId, HomeEpoch> news = promised;
+        promised = Map.of();
         return new LeasePoll(group, leases, clock, pollNanos > EpochRequest.LEASE_NANOS / 2, this::wake)
-                .run(scheduler, observations.toAvoid(false, clock.monotonicNanos()));
+                .run(scheduler, observations.toAvoid(false, clock.monotonicNanos()), news);
     }
 
     /** Keeps the leases running during a step, so that a slow pull holds up only its own partition. */
-    private void renewLater() {
+    private void renewIn(long nanos) {
         renewal = scheduler.schedule(
                 () -> {
                     if (!isOutdated) {
-                        renewLater();
+                        renewIn(EpochRequest.LEASE_NANOS / 2);
                         var _ = poll();
                     }
                 },
-                EpochRequest.LEASE_NANOS / 2);
+                nanos);
     }
 
     private CompletionStage<Void> step(LeasePoll.Ended poll) {
@@ -162,17 +176,31 @@ final class EpochKeeper {
                 .map(PromiseTally::inForce)
                 .distinct()
                 .forEach(leases::served);
-        List<EpochPlan> plans =
-                EpochPlan.ofAll(poll.tallies(), observations.circumstances(poll, nowNanos), leases::latestOf);
-        renewLater();
+        List<EpochPlan> plans = plan(poll);
+        renewIn(poll.hasNewEpoch() ? 0 : EpochRequest.LEASE_NANOS / 2);
         // Commands wait while a home has resigned, and the replicas were compared before it did.
         CompletionStage<Void> change = observations.knowsWhoIsBehind(nowNanos)
                         || plans.stream().anyMatch(plan -> plan.predecessors() != 0)
                         || plans.stream().noneMatch(EpochPlan::changesHome)
                 ? act(plans, poll.answers())
-                : compare(plans);
+                : compare(plans).thenCompose(_ -> proposeAtOnce(poll));
         // The change may wait for a program, which may itself wait for the home of another partition.
         return catchUpForCommands(plans).thenAcceptBoth(change, (_, _) -> {});
+    }
+
+    private List<EpochPlan> plan(LeasePoll.Ended poll) {
+        return EpochPlan.ofAll(
+                poll.tallies(), observations.circumstances(poll, clock.monotonicNanos()), leases::latestOf);
+    }
+
+    /** Commands wait during a takeover, so a quick comparison is followed by no further poll. */
+    private CompletionStage<Void> proposeAtOnce(LeasePoll.Ended poll) {
+        List<EpochPlan> plans = plan(poll);
+        return !isOutdated
+                        && clock.monotonicNanos() - poll.sentNanos() < EpochRequest.LEASE_NANOS / 2
+                        && plans.stream().allMatch(plan -> plan.step() == EpochPlan.Step.PROPOSE)
+                ? act(plans, poll.answers())
+                : CompletableFuture.completedFuture(null);
     }
 
     /** Before a home changes, finds the replicas that are far behind, or cannot take the events of the present home. */
@@ -185,7 +213,7 @@ final class EpochKeeper {
                     trials.put(plan.home(), plan.partition(), new Quorum(1L << present, 1));
                 }
             }
-            return catchUp(trials).thenAccept(caughtUp -> {
+            return catchUp(trials, _ -> {}).thenAccept(caughtUp -> {
                 observations.compared(behind, failed(trials, caughtUp), clock.monotonicNanos());
                 progress = Progress.MADE;
             });
@@ -204,7 +232,7 @@ final class EpochKeeper {
                 forHandovers.put(plan.home(), plan.partition(), new Quorum(resigned, Long.bitCount(resigned)));
             }
         }
-        return catchUp(forHandovers).thenCompose(handedOver -> send(plans, handedOver, polled));
+        return catchUp(forHandovers, _ -> {}).thenCompose(handedOver -> send(plans, handedOver, polled));
     }
 
     private CompletionStage<Void> catchUpForCommands(List<EpochPlan> plans) {
@@ -219,23 +247,29 @@ final class EpochKeeper {
                         plan.tally().donors());
             }
         }
-        return catchUp(forCommands).thenAccept(caughtUp -> {
+        return catchUp(forCommands, early -> admit(plans, early)).thenAccept(caughtUp -> {
             observations.stillLacking(failed(forCommands, caughtUp), clock.monotonicNanos());
-            for (EpochPlan plan : plans) {
-                if (caughtUp.contains(plan.partition())) {
-                    leases.update(plan.partition(), lease -> lease.isOf(plan.tally()) ? lease.caughtUp(true) : lease);
-                }
-            }
-            wake();
+            admit(plans, caughtUp);
         });
     }
 
+    private void admit(List<EpochPlan> plans, Set<PartitionId> caughtUp) {
+        for (EpochPlan plan : plans) {
+            if (caughtUp.contains(plan.partition())) {
+                leases.update(plan.partition(), lease -> lease.isOf(plan.tally()) ? lease.caughtUp(true) : lease);
+            }
+        }
+        wake();
+    }
+
     /** @param donors by home and partition */
-    private CompletionStage<Set<PartitionId>> catchUp(Table<Integer, PartitionId, Quorum> donors) {
+    private CompletionStage<Set<PartitionId>> catchUp(
+            Table<Integer, PartitionId, Quorum> donors, Consumer<Set<PartitionId>> beforePull) {
         CompletionStage<Set<PartitionId>> all = CompletableFuture.completedFuture(Set.of());
         for (int home : donors.rowKeySet()) {
             all = all.thenCombine(
-                    new HomeCatchUp(group, scheduler, home, new TreeMap<>(donors.row(home))).run(), Sets::union);
+                    new HomeCatchUp(group, scheduler, home, new TreeMap<>(donors.row(home))).run(beforePull),
+                    Sets::union);
         }
         return all;
     }
@@ -271,14 +305,30 @@ final class EpochKeeper {
                                 observations.toAvoid(changesHome, clock.monotonicNanos()),
                                 polled.answerOf(replica).orElseThrow().life(),
                                 clock.monotonicNanos() + Canvass.PATIENCE_NANOS))
-                .thenAccept(answers -> requests.keySet()
-                        .forEach(replica -> answers.answerOf(replica).ifPresent(answer -> {
-                            EpochRequest first = requests.get(replica).getFirst();
-                            HomePromise after = answer.promises().getFirst();
-                            boolean isDone = first.next().isNone()
-                                    ? after.resigned().equals(first.expected())
-                                    : after.promised().equals(first.next());
-                            progress = isDone ? Progress.MADE : progress;
-                        })));
+                .thenAccept(answers -> sent(requests, answers));
+    }
+
+    private void sent(ListMultimap<Integer, EpochRequest> requests, Canvass<PollAnswer> answers) {
+        Table<PartitionId, HomeEpoch, Long> promisers = TreeBasedTable.create();
+        promised = new TreeMap<>();
+        requests.keySet()
+                .forEach(replica -> answers.answerOf(replica).ifPresent(answer -> {
+                    EpochRequest first = requests.get(replica).getFirst();
+                    HomePromise after = answer.promises().getFirst();
+                    boolean isDone = first.next().isNone()
+                            ? after.resigned().equals(first.expected())
+                            : after.promised().equals(first.next());
+                    progress = isDone ? Progress.MADE : progress;
+                    for (int at = 0; at < answer.promises().size(); at++) {
+                        EpochRequest request = requests.get(replica).get(at);
+                        if (answer.promises().get(at).promised().equals(request.next())
+                                && group.majority()
+                                        .isReachedBy(promisers
+                                                .row(request.partition())
+                                                .merge(request.next(), 1L << replica, Long::sum))) {
+                            promised.put(request.partition(), request.next());
+                        }
+                    }
+                }));
     }
 }

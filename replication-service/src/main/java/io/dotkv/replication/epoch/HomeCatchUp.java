@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 
@@ -93,8 +94,12 @@ final class HomeCatchUp {
         return clocks;
     }
 
-    /** Tries once, and gives the partitions in which the home has caught up. */
-    CompletionStage<Set<PartitionId>> run() {
+    /**
+     * Tries once, and gives the partitions in which the home has caught up.
+     *
+     * @param beforePull gets those in which it lacks nothing, so that their commands need not wait for the others
+     */
+    CompletionStage<Set<PartitionId>> run(Consumer<Set<PartitionId>> beforePull) {
         long asked = donors.values().stream().mapToLong(Quorum::group).reduce(1L << home, (some, more) -> some | more);
         return clocks(
                         group,
@@ -106,6 +111,7 @@ final class HomeCatchUp {
                 .thenCompose(all -> {
                     wanted = all;
                     compare(all.get(home));
+                    beforePull.accept(Sets.difference(donors.keySet(), lacking()));
                     return pull();
                 })
                 // Only the clocks tell what a pull has brought: a full storage leaves rows out without an error.

@@ -46,7 +46,7 @@ record HomeLease(
         return isWanted ? epoch : HomeEpoch.NONE;
     }
 
-    /** @param renewed what {@link #toRenew} was when the poll began */
+    /** @param renewed the epoch for which the poll has asked for a lease */
     HomeLease after(Poll next, HomeEpoch renewed, PromiseTally tally) {
         HomeEpoch found = tally.inForce();
         if (next.number < poll.number || (found.isNone() && !(next.isOver && tally.hasMajority()))) {

@@ -1,5 +1,6 @@
 package io.dotkv.replication.epoch;
 
+import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.storage.api.EpochRequest;
@@ -10,6 +11,7 @@ import io.dotkv.storage.api.HomePromise;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 
@@ -43,10 +45,12 @@ final class LeasePoll {
         this.sentNanos = clock.monotonicNanos();
     }
 
-    CompletionStage<Ended> run(Scheduler scheduler, List<Integer> avoided) {
+    /** @param promised the epochs that a majority has just promised, and that no poll has found yet */
+    CompletionStage<Ended> run(Scheduler scheduler, List<Integer> avoided, Map<PartitionId, HomeEpoch> promised) {
         long responding = group.responding();
         for (Electorate each : group.electorates()) {
-            HomeEpoch epoch = leases.of(each.partition()).toRenew();
+            HomeEpoch epoch =
+                    leases.of(each.partition()).toRenew().max(promised.getOrDefault(each.partition(), HomeEpoch.NONE));
             int home = each.homeOf(epoch);
             // A lease that this node cannot use would only keep the others from a takeover.
             boolean isOfUse = home >= 0
