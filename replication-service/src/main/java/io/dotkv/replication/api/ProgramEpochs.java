@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * The epochs in which the commands of one program have run. Latches are lost in a takeover, so the program is isolated
  * only while all these epochs count. Latches also expire if the program does not renew them in time, as during a pause
- * of its node. That counts as an epoch that has ended. Any thread.
+ * of its node. That counts as an epoch that has ended, unless the homes tell that none has expired. Any thread.
  */
 public final class ProgramEpochs {
 
@@ -26,7 +26,7 @@ public final class ProgramEpochs {
 
     private boolean hasLatches;
     private long renewedNanos;
-    private boolean haveLatchesExpired;
+    private boolean wasRenewalLate;
     private boolean hasManyLatches;
 
     public ProgramRegion region() {
@@ -58,18 +58,23 @@ public final class ProgramEpochs {
 
     /** Notes that the replicas have answered a renewal of all latches. */
     public synchronized void renewed(long sentNanos, long nowNanos) {
-        haveLatchesExpired |= hasLatches && nowNanos - renewedNanos >= LATCH_NANOS;
-        renewedNanos = sentNanos - renewedNanos > 0 ? sentNanos : renewedNanos;
+        wasRenewalLate |= hasLatches && nowNanos - renewedNanos >= LATCH_NANOS;
+        renewedNanos = !wasRenewalLate && sentNanos - renewedNanos > 0 ? sentNanos : renewedNanos;
     }
 
     public synchronized boolean mayHaveLostLatches(long nowNanos) {
-        haveLatchesExpired |= hasLatches && nowNanos - renewedNanos >= LATCH_NANOS;
-        return haveLatchesExpired && !hasManyLatches;
+        wasRenewalLate |= hasLatches && nowNanos - renewedNanos >= LATCH_NANOS;
+        return wasRenewalLate && !hasManyLatches;
     }
 
-    /** Before and after a command: if latches may have expired, adds an epoch that never counts. */
-    public synchronized void checkLatches(long nowNanos) {
-        if (mayHaveLostLatches(nowNanos) && !uses.isEmpty() && uses.stream().noneMatch(use -> use.epoch.isNone())) {
+    /** The sending of the last renewal before any was late. No latch can have expired before this time. */
+    public synchronized long renewedNanos() {
+        return renewedNanos;
+    }
+
+    /** Adds an epoch that never counts. */
+    public synchronized void lostLatches() {
+        if (!uses.isEmpty() && uses.stream().noneMatch(use -> use.epoch.isNone())) {
             append(new Use(uses.getFirst().partition, HomeEpoch.NONE));
         }
     }

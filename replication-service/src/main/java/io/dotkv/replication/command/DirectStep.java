@@ -96,11 +96,10 @@ final class DirectStep extends Timers.Alarm {
             answered(outcome);
             return;
         }
-        EpochCheck check = new EpochCheck(operation, targets.homes());
+        EpochCheck check = new EpochCheck(operation, targets);
         List<ProgramEpochs.Use> ofCall = targets.usesOf(operation.requests().subList(0, executions.size()), epoch);
         check.confirmAfter(
-                SeenWrites.await(
-                        SeenWrites.of(operation.requests(), executions), own, targets, port, operation.deadlineNanos()),
+                SeenWrites.await(SeenWrites.of(operation.requests(), executions), own, targets, port, operation),
                 check.with(ofCall),
                 trouble -> answered(trouble == null ? outcome : Outcome.unknown(trouble)));
     }

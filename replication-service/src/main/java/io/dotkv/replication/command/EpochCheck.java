@@ -1,18 +1,16 @@
 package io.dotkv.replication.command;
 
-import io.dotkv.commands.Command;
 import io.dotkv.replication.api.ProgramEpochs;
 import io.dotkv.replication.api.ProgramEpochs.Use;
 import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.epoch.EpochVerdict;
-import io.dotkv.replication.epoch.Homes;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Confirms the epochs on which the replies of one operation rely: those of its calls, and those of its program. */
-record EpochCheck(RunCommands operation, Homes homes) {
+record EpochCheck(RunCommands operation, TopologyTargets targets) {
 
     /** Adds the epochs of a call to those of the program, if there is one, and returns all that have to count. */
     List<Use> with(List<Use> ofCall) {
@@ -21,9 +19,6 @@ record EpochCheck(RunCommands operation, Homes homes) {
             return ofCall;
         }
         program.add(ofCall);
-        if (operation.requests().getFirst() instanceof Command) {
-            program.checkLatches(homes.nowNanos());
-        }
         return program.uses();
     }
 
@@ -35,7 +30,21 @@ record EpochCheck(RunCommands operation, Homes homes) {
      */
     void confirm(List<Use> uses, Consumer<@Nullable String> taker) {
         ProgramEpochs program = operation.epochs();
-        homes.confirm(uses, operation.deadlineNanos(), verdict -> {
+        if (program == null || !program.mayHaveLostLatches(targets.homes().nowNanos())) {
+            confirmEpochs(uses, taker);
+            return;
+        }
+        var _ = LatchCheck.areKept(program, targets).thenAccept(areKept -> {
+            if (!areKept) {
+                program.lostLatches();
+            }
+            confirmEpochs(program.uses(), taker);
+        });
+    }
+
+    private void confirmEpochs(List<Use> uses, Consumer<@Nullable String> taker) {
+        ProgramEpochs program = operation.epochs();
+        targets.homes().confirm(uses, operation.deadlineNanos(), verdict -> {
             if (verdict == EpochVerdict.ENDED && program != null) {
                 program.broken();
             }

@@ -53,6 +53,12 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
 
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /** A call may be given up after this time, when its replica would refuse it as late. */
+    private static final long OVERDUE_NANOS = Requests.Execute.LATE_NANOS + LOOK_NANOS;
+
+    /** A home that hangs is replaced within a second after its call is overdue. These looks notice that sooner. */
+    private static final long QUICK_LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(15);
+
     private final CommandSequence sequence;
     private final RunCommands operation;
     private final CommandCoordination coordination;
@@ -92,7 +98,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
         this.sequence = sequence;
         this.operation = sequence.operation();
         this.targets = targets;
-        this.epochs = new EpochCheck(operation, targets.homes());
+        this.epochs = new EpochCheck(operation, targets);
         this.sizeBytes = sizeBytes;
         this.coordination =
                 new CommandCoordination(sequence, targets, port.clock().monotonicNanos());
@@ -167,17 +173,17 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
             return;
         }
         Awaited call = awaited.get();
-        if (call != null
-                && nowNanos - call.sentNanos > Requests.Execute.LATE_NANOS + LOOK_NANOS
-                && call.replica.isSilent()
-                && giveUp(call)) {
+        if (call != null && nowNanos - call.sentNanos > OVERDUE_NANOS && call.replica.isSilent() && giveUp(call)) {
             ended(call.onSilence);
         }
         decide(List::of, nextLookNanos(nowNanos));
     }
 
     private long nextLookNanos(long nowNanos) {
-        return nowNanos + Math.min(LOOK_NANOS, operation.deadlineNanos() - nowNanos);
+        Awaited call = awaited.get();
+        long waitedNanos = call == null ? 0 : nowNanos - call.sentNanos;
+        boolean isQuick = waitedNanos > OVERDUE_NANOS && waitedNanos < 2 * OVERDUE_NANOS;
+        return nowNanos + Math.min(isQuick ? QUICK_LOOK_NANOS : LOOK_NANOS, operation.deadlineNanos() - nowNanos);
     }
 
     private synchronized boolean giveUp(Awaited call) {
@@ -299,11 +305,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
                         : ofCall);
 
         CompletionStage<Boolean> seen = SeenWrites.await(
-                SeenWrites.of(ran, executions),
-                targets.topology().replica(call.node()),
-                targets,
-                port,
-                operation.deadlineNanos());
+                SeenWrites.of(ran, executions), targets.topology().replica(call.node()), targets, port, operation);
         Consumer<@Nullable String> taker = trouble -> {
             lastAnswered = new AnsweredCall(call, targets, uses, seen);
             long nowNanos = port.clock().monotonicNanos();

@@ -6,6 +6,7 @@ import io.dotkv.commands.KeyRequest;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.coordinate.RequestPorts;
 import io.dotkv.replication.coordinate.Timers;
 import io.dotkv.replication.route.ReplicaClient;
@@ -24,7 +25,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * Waits until a majority has the earlier writes that the commands of one call have seen. Usually the home tells that.
  * The coordinator of such a write can fail, and so can the home. So after a while this class also reads the clocks of
- * the other replicas, and has them pull what they lack. Any thread.
+ * the other replicas, and has them pull what they lack. A program holds such pulls back, so it
+ * {@linkplain UnconfirmedResend sends the writes} itself. Any thread.
  */
 final class SeenWrites extends Timers.Alarm {
     static final String TROUBLE = "it has seen a write that too few replicas have";
@@ -41,20 +43,27 @@ final class SeenWrites extends Timers.Alarm {
     private final TopologyTargets targets;
     private final RequestPorts port;
     private final long deadlineNanos;
+    private final boolean isOfProgram;
     private final CompletableFuture<Boolean> areAtMajority = new CompletableFuture<>();
 
     /** For each write, the other replicas that have it and all earlier events of the home. */
     private final SetMultimap<KeyDot, NodeId> holders = LinkedHashMultimap.create();
 
     private int looksWithoutHome;
+    private CompletableFuture<?> resends = NONE;
 
     private SeenWrites(
-            List<KeyDot> writes, ReplicaClient home, TopologyTargets targets, RequestPorts port, long deadlineNanos) {
+            List<KeyDot> writes,
+            ReplicaClient home,
+            TopologyTargets targets,
+            RequestPorts port,
+            RunCommands operation) {
         this.writes = writes;
         this.home = home;
         this.targets = targets;
         this.port = port;
-        this.deadlineNanos = deadlineNanos;
+        this.deadlineNanos = operation.deadlineNanos();
+        this.isOfProgram = operation.staged() != null;
     }
 
     /** The writes for which these executions of the first requests have to wait. */
@@ -72,20 +81,25 @@ final class SeenWrites extends Timers.Alarm {
 
     /** Completes with false at the deadline, or if the home has failed before a majority had the writes. */
     static CompletionStage<Boolean> await(
-            List<KeyDot> writes, ReplicaClient home, TopologyTargets targets, RequestPorts port, long deadlineNanos) {
+            List<KeyDot> writes,
+            ReplicaClient home,
+            TopologyTargets targets,
+            RequestPorts port,
+            RunCommands operation) {
         if (writes.isEmpty()) {
             return NONE;
         }
-        SeenWrites wait = new SeenWrites(writes, home, targets, port, deadlineNanos);
+        SeenWrites wait = new SeenWrites(writes, home, targets, port, operation);
         wait.lookLater();
-        home.callHome(new HomeCall.AwaitConfirmed(targets.topology().placement(), writes, deadlineNanos), outcome -> {
-            if (outcome.equals(Outcome.done(true))) {
-                port.timers().stop(wait);
-                wait.areAtMajority.complete(true);
-            } else {
-                wait.askOthers();
-            }
-        });
+        home.callHome(
+                new HomeCall.AwaitConfirmed(targets.topology().placement(), writes, wait.deadlineNanos), outcome -> {
+                    if (outcome.equals(Outcome.done(true))) {
+                        port.timers().stop(wait);
+                        wait.areAtMajority.complete(true);
+                    } else {
+                        wait.askOthers();
+                    }
+                });
         return wait.areAtMajority;
     }
 
@@ -101,7 +115,18 @@ final class SeenWrites extends Timers.Alarm {
             areAtMajority.complete(false);
         } else if (!areAtMajority.isDone()) {
             askOthers();
+            resend();
             lookLater();
+        }
+    }
+
+    private void resend() {
+        if (isOfProgram && resends.isDone()) {
+            resends = CompletableFuture.allOf(writes.stream()
+                    .map(write -> new UnconfirmedResend(
+                                    home, replicasOf(write), targets.topology().placement(), deadlineNanos)
+                            .upTo(write))
+                    .toArray(CompletableFuture<?>[]::new));
         }
     }
 

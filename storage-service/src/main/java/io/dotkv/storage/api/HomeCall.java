@@ -5,6 +5,7 @@ import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.SequencedMap;
 
 /**
@@ -97,6 +98,20 @@ public sealed interface HomeCall<R> extends StorageCall.Timed<R> {
      * home has stopped waiting for that.
      */
     record AwaitConfirmed(long placement, List<KeyDot> writes, long deadlineNanos) implements HomeCall<Boolean> {}
+
+    /**
+     * Asks for the deltas for which an {@link AwaitConfirmed} of this write waits, so that the caller can send them in
+     * place of their coordinators. The answer may have only some of them.
+     */
+    record FetchUnconfirmed(long placement, KeyDot write, long deadlineNanos)
+            implements HomeCall<Optional<PackedWrites>> {}
+
+    /**
+     * Asks for how many nanoseconds no latch has expired in these partitions. The answer is 0 unless the storage still
+     * runs their commands of this epoch.
+     */
+    record CheckLatches(long placement, List<PartitionId> partitions, HomeEpoch epoch, long deadlineNanos)
+            implements HomeCall<Long> {}
 
     /**
      * Has the storage refuse new commands for a moment, so that the home can move. The answer is whether all programs

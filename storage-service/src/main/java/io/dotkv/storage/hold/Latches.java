@@ -41,6 +41,7 @@ public final class Latches {
         Latch(long holder, long takenNanos) {
             this.holder = holder;
             this.takenNanos = takenNanos;
+            this.untilNanos = takenNanos + LEASE_NANOS;
         }
 
         List<Runnable> wake() {
@@ -55,6 +56,11 @@ public final class Latches {
 
     private final LinkedHashMap<Key, Latch> held = new LinkedHashMap<>();
     private boolean isClosed;
+
+    /** When a latch was last found expired, if that has ever happened. */
+    private long expiredNanos;
+
+    private boolean hasAnyExpired;
     private volatile boolean isAnyHeld;
     private volatile long taken;
     private volatile long limit = LEAST_LIMIT;
@@ -100,6 +106,7 @@ public final class Latches {
         } else if (latch.holder != holder) {
             return false;
         }
+        noteIfExpired(latch, nowNanos);
         latch.untilNanos = nowNanos + LEASE_NANOS;
         return true;
     }
@@ -159,6 +166,7 @@ public final class Latches {
         if (latch == null || latch.holder != holder) {
             return latch == null ? Bytes.EMPTY : latch.note;
         }
+        noteIfExpired(latch, nowNanos);
         latch.untilNanos = nowNanos + LEASE_NANOS;
         latch.note = note;
         return Bytes.EMPTY;
@@ -226,7 +234,23 @@ public final class Latches {
 
     /** Ends the latches whose time has passed, and wakes all waiting tasks, so that each sees its own deadline. */
     void endDue(long nowNanos) {
-        end(latch -> nowNanos - latch.untilNanos >= 0);
+        end(latch -> noteIfExpired(latch, nowNanos));
+    }
+
+    /** A latch counts as expired even before it is ended, because the writes of its program may have been undone. */
+    private boolean noteIfExpired(Latch latch, long nowNanos) {
+        boolean isExpired = nowNanos - latch.untilNanos >= 0;
+        if (isExpired && (!hasAnyExpired || nowNanos - expiredNanos > 0)) {
+            hasAnyExpired = true;
+            expiredNanos = nowNanos;
+        }
+        return isExpired;
+    }
+
+    /** For how long no latch of any holder has expired. */
+    public synchronized long unexpiredNanos(long nowNanos) {
+        held.sequencedValues().forEach(latch -> noteIfExpired(latch, nowNanos));
+        return isClosed ? 0 : hasAnyExpired ? nowNanos - expiredNanos : Long.MAX_VALUE;
     }
 
     /** Grants no latch from now on, because no timer would end it, and its waiters would never be woken. */

@@ -90,6 +90,14 @@ public final class UnconfirmedWrites {
                 : line.waiting.computeIfAbsent(latest, _ -> new CompletableFuture<>());
     }
 
+    /** The writes for which {@link #await} would wait. */
+    public synchronized List<Dot> upTo(KeyDot write) {
+        Line line = byKey.get(write.key());
+        return line == null
+                ? List.of()
+                : List.copyOf(line.writes.navigableKeySet().headSet(write.dot(), true));
+    }
+
     public void confirm(KeyDot write, boolean withEarlier) {
         List<CompletableFuture<Boolean>> ended = new ArrayList<>(0);
         synchronized (this) {

@@ -49,6 +49,7 @@ public final class CommandCalls {
     private final Clock clock;
     private final EpochCalls epochs;
     private final MemberLoads loads = new MemberLoads();
+    private final UnconfirmedDeltas deltas = new UnconfirmedDeltas();
 
     public CommandCalls(
             Quarantine quarantine, BooleanSupplier hasRoom, Caches caches, Clock clock, StagedPrograms programs) {
@@ -79,6 +80,7 @@ public final class CommandCalls {
                                 replica -> state.found(replica).shard())
                         .thenApply(Outcome::done));
             case HomeCall.Confirmed it -> {
+                deltas.remove(it.writes());
                 it.writes()
                         .forEach(write -> replicaOf(state, write.key())
                                 .ifPresent(replica -> replica.unconfirmed().confirm(write, it.withEarlier())));
@@ -86,6 +88,11 @@ public final class CommandCalls {
             }
             case HomeCall.AwaitConfirmed it ->
                 it.answeredBy(await(state, it.writes()).thenApply(Outcome::done));
+            case HomeCall.FetchUnconfirmed it ->
+                it.answeredBy(done(replicaOf(state, it.write().key())
+                        .flatMap(replica -> deltas.find(
+                                it.write().key(), replica.unconfirmed().upTo(it.write())))));
+            case HomeCall.CheckLatches it -> it.answeredBy(done(LatchCalls.check(state, it, clock)));
             case HomeCall.Poll it -> it.answeredBy(epochs.poll(state, it).thenApply(Outcome::done));
             case HomeCall.FindRemains _ -> throw new IllegalArgumentException("a reader has to answer " + call);
             case HomeCall.PrepareStop it -> it.answeredBy(done(epochs.prepareStop(state)));
@@ -137,9 +144,22 @@ public final class CommandCalls {
             case StorageState.Found found -> {
                 CommandTask task = new CommandTask(found, request, shared, hasRoom.getAsBoolean());
                 task.submit();
-                yield task.answer();
+                yield keepingDeltas(request, task.answer());
             }
         };
+    }
+
+    private CompletionStage<Outcome<List<Execution>>> keepingDeltas(
+            Requests.Execute request, CompletionStage<Outcome<List<Execution>>> answer) {
+        Requests.Execute.Mode mode = request.mode();
+        if (mode.epoch().isNone() || mode.isDeferred() || !mode.keepsReplies()) {
+            return answer;
+        }
+        return answer.whenComplete((outcome, _) -> {
+            if (outcome instanceof Outcome.Done<List<Execution>>(List<Execution> executions)) {
+                deltas.add(executions);
+            }
+        });
     }
 
     /**

@@ -2,10 +2,15 @@ package io.dotkv.storage.collection.calls;
 
 import io.dotkv.commands.LatchRequest;
 import io.dotkv.commands.Reply;
+import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.Clock;
+import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.hold.Latches;
+import io.dotkv.storage.replica.EpochAcceptor;
+import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.store.NotServedException;
 import org.jspecify.annotations.Nullable;
 
@@ -46,5 +51,23 @@ final class LatchCalls {
                 yield Reply.OK;
             }
         };
+    }
+
+    /**
+     * The epoch shows that a replica has neither restarted nor handed its commands over since they took their latches.
+     */
+    static long check(StorageState state, HomeCall.CheckLatches call, Clock clock) {
+        Actor own = state.actor();
+        long leastNanos = Long.MAX_VALUE;
+        for (PartitionId partition : call.partitions()) {
+            Replica replica = state.replicaOf(partition);
+            if (own == null
+                    || replica == null
+                    || replica.epochs().gateFor(call.epoch(), own.node(), clock) == EpochAcceptor.Gate.CLOSED) {
+                return 0;
+            }
+            leastNanos = Math.min(leastNanos, replica.holds().latches().unexpiredNanos(clock.monotonicNanos()));
+        }
+        return leastNanos;
     }
 }

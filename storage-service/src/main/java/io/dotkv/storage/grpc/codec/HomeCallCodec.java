@@ -19,6 +19,7 @@ import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.HomeCall.Verdict;
 import io.dotkv.storage.api.KeyDot;
 import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.PackedWrites;
 import io.dotkv.storage.api.ProgramId;
 import io.dotkv.storage.api.Remains;
 import io.dotkv.storage.api.Storage;
@@ -26,6 +27,7 @@ import io.dotkv.wire.AlgebraCodec;
 import io.dotkv.wire.ReplyCodec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -43,6 +45,8 @@ public final class HomeCallCodec {
     private static final String DECIDE = ".decide";
     private static final String CONFIRMED = ".confirmed";
     private static final String AWAIT_CONFIRMED = ".awaitconfirmed";
+    private static final String FETCH_UNCONFIRMED = ".fetchunconfirmed";
+    private static final String CHECK_LATCHES = ".checklatches";
     private static final String DRAIN = ".drain";
     private static final String FIND_REMAINS = ".findremains";
     private static final String POLL = ".poll";
@@ -115,6 +119,23 @@ public final class HomeCallCodec {
                         flag(it.withEarlier()));
             case HomeCall.AwaitConfirmed it ->
                 ask(it, transport, AWAIT_CONFIRMED, it.writes().getFirst().key(), encode(it.writes()));
+            case HomeCall.FetchUnconfirmed it ->
+                it.answeredBy(transport.send(
+                        it.write().key(),
+                        request(
+                                        it,
+                                        FETCH_UNCONFIRMED,
+                                        it.write().key(),
+                                        CommandCodec.encode(it.write().dot()))
+                                .build(),
+                        (reply, _) -> reply instanceof Reply.Bulk(Bytes packed)
+                                ? Optional.of(PackedWrites.decode(packed))
+                                : Optional.empty()));
+            case HomeCall.CheckLatches it -> {
+                ExecuteRequest.Builder check = request(it, CHECK_LATCHES, NO_KEY, EpochCodec.encode(it.partitions()));
+                EpochCodec.encode(it.epoch(), check::setEpoch);
+                yield it.answeredBy(transport.send(NO_KEY, check.build(), (reply, _) -> numberIn(reply)));
+            }
             case HomeCall.ListUnreplicated it ->
                 it.answeredBy(transport.send(
                         NO_KEY, request(it, UNREPLICATED, NO_KEY).build(), (reply, _) -> programsIn(reply)));
@@ -255,6 +276,24 @@ public final class HomeCallCodec {
             case AWAIT_CONFIRMED ->
                 reply(
                         storage.call(new HomeCall.AwaitConfirmed(placement, writesIn(word(command, 0)), deadlineNanos)),
+                        Reply::of);
+            case FETCH_UNCONFIRMED ->
+                reply(
+                        storage.call(new HomeCall.FetchUnconfirmed(
+                                placement,
+                                new KeyDot(
+                                        AlgebraCodec.decodeKey(command.getKey()),
+                                        CommandCodec.decodeDot(word(command, 0))),
+                                deadlineNanos)),
+                        writes -> writes.isPresent() ? Reply.of(writes.get().encode()) : Reply.NIL);
+            case CHECK_LATCHES ->
+                reply(
+                        storage.call(new HomeCall.CheckLatches(
+                                placement,
+                                EpochCodec.readPartitions(
+                                        new ByteReader(word(command, 0).array())),
+                                EpochCodec.decode(request.getEpoch()),
+                                deadlineNanos)),
                         Reply::of);
             case UNREPLICATED ->
                 reply(

@@ -41,6 +41,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -118,6 +119,9 @@ class CallsOnTheWireTest {
                         ".drain",
                         ".drain",
                         ".reportload 2 300");
+        cross(
+                new HomeCall.FetchUnconfirmed(1, new KeyDot(PROGRAM.key(), PROGRAM.event()), DEADLINE),
+                Optional.of(writes));
     }
 
     @Test
@@ -130,6 +134,8 @@ class CallsOnTheWireTest {
                 List.of(new KeyDot(PROGRAM.key(), PROGRAM.event()), new KeyDot(Key.of("other"), PROGRAM.event()));
         cross(new HomeCall.Confirmed(1, named, true, DEADLINE), true);
         cross(new HomeCall.AwaitConfirmed(1, named, DEADLINE), false);
+        cross(new HomeCall.FetchUnconfirmed(1, named.getFirst(), DEADLINE), Optional.empty());
+        cross(new HomeCall.CheckLatches(1, List.of(new PartitionId(7)), new HomeEpoch(2, 3), DEADLINE), Long.MAX_VALUE);
     }
 
     @Test
@@ -213,8 +219,11 @@ class CallsOnTheWireTest {
                 .isEqualTo(Outcome.done(comparable(answer)));
     }
 
-    /** Programs are compared by their bytes. */
+    /** Programs and writes are compared by their bytes. */
     private static Object comparable(Object answer) {
+        if (answer instanceof Optional<?> writes) {
+            return writes.map(each -> ((PackedWrites) each).encode());
+        }
         return answer instanceof List<?> programs
                 ? programs.stream()
                         .map(each -> each instanceof CommittedProgram program ? program.encode() : each)
