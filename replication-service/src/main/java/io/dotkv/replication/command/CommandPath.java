@@ -1,5 +1,6 @@
 package io.dotkv.replication.command;
 
+import io.dotkv.commands.Command;
 import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.LatchRequest;
 import io.dotkv.kernel.NodeId;
@@ -62,14 +63,13 @@ sealed interface CommandPath {
     }
 
     /**
-     * @param maySkipAdmission whether the {@link Direct} path, which skips admission control, is allowed. The operation
-     *     must belong to a program, which was admitted when it acquired its latches. The program must have no
-     *     {@linkplain StrayLatches latches at other replicas} than the preferred ones, because that path would not
-     *     release them
+     * @param maySkipAdmission whether the operation belongs to a program that may take the {@link Direct} path, where
+     *     it skips admission control. The program must have no {@linkplain StrayLatches latches at other replicas} than
+     *     the preferred ones, because that path would not release them
      */
     static CommandPath of(RunCommands operation, TopologyTargets targets, boolean maySkipAdmission) {
         List<? extends KeyRequest> requests = operation.requests();
-        Direct direct = maySkipAdmission ? direct(operation, targets) : null;
+        Direct direct = maySkipAdmission || isSingleRead(operation) ? direct(operation, targets) : null;
         if (direct != null) {
             return direct;
         } else if (requests.size() == 1) {
@@ -89,12 +89,18 @@ sealed interface CommandPath {
                 : new Sequence(1);
     }
 
+    private static boolean isSingleRead(RunCommands operation) {
+        return operation.holder() == 0
+                && operation.requests().size() == 1
+                && operation.requests().getFirst() instanceof Command command
+                && !command.verb().writes();
+    }
+
     /**
      * Null unless one call to the storage in this process can run the requests, without waiting for another replica.
-     * This node must be the home. The requests must renew or release latches, or belong to a program, whose
-     * writes reach the other replicas only at its commit. Such a program must not be bound to another node, enough
-     * replicas of its keys must be reachable, and the own replicas must not be suspected of lacking acknowledged
-     * writes.
+     * This node must be the home. The requests must renew or release latches, be a single read, or belong to a program,
+     * whose writes reach the other replicas only at its commit. A program must not be bound to another node. For a
+     * command, enough replicas must be reachable, and the own one must not be suspected of lacking acknowledged writes.
      */
     private static @Nullable Direct direct(RunCommands operation, TopologyTargets targets) {
         ReplicaClient storage = targets.topology().all().getFirst();
@@ -103,7 +109,7 @@ sealed interface CommandPath {
             return null;
         }
         StagedWrites staged = operation.staged();
-        if (staged == null) {
+        if (staged == null && !isSingleRead(operation)) {
             return operation.requests().getFirst() instanceof LatchRequest && operation.isFollowUp()
                     ? new Direct(HomeEpoch.NONE)
                     : null;
@@ -113,7 +119,7 @@ sealed interface CommandPath {
         for (KeyRequest command : operation.requests()) {
             PartitionId partition = targets.partitionOf(command.key());
             HomeEpoch its = targets.epochOf(partition, command);
-            NodeId origin = staged.originFor(command.key());
+            NodeId origin = staged == null ? own : staged.originFor(command.key());
             if (!(origin == null ? targets.takesPrograms(own) : origin.equals(own))
                     || targets.tooFew(partition, command) != null
                     || targets.mayLag(partition, own)

@@ -2,6 +2,7 @@ package io.dotkv.replication.command;
 
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
+import io.dotkv.kernel.trace.Span;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.ProgramEpochs;
 import io.dotkv.replication.api.Result;
@@ -25,11 +26,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Runs some requests of a program, a <i>step</i>, as one call to this node's storage. It is used if this node is the
- * home and has its storage in this process. The step consists of commands of a program, or renews or releases
- * latches. So it waits for no other replica: writes are sent on only at the commit. The step skips admission control,
- * which the program passed when it acquired its latches. If the storage refuses the call, nothing has run, and a
- * {@link CommandCoordination} takes over.
+ * Runs some requests, a <i>step</i>, as one call to this node's storage. It is used if this node is the home and has
+ * its storage in this process. The step is a single read, consists of commands of a program, or renews or releases
+ * latches. So it waits for no other replica: writes are sent on only at the commit. The step of a program skips
+ * admission control, which the program passed when it acquired its latches. If the storage refuses the call, or a
+ * single read fails, nothing has changed, and a {@link CommandCoordination} takes over.
  */
 final class DirectStep extends Timers.Alarm {
     private final RunCommands operation;
@@ -53,6 +54,9 @@ final class DirectStep extends Timers.Alarm {
             TopologyTargets targets,
             RequestPorts port,
             SequenceRunner otherwise) {
+        if (operation.holder() == 0 && !admits(operation, port)) {
+            return otherwise.run(new CommandSequence(operation, 1));
+        }
         Topology topology = targets.topology();
         DirectStep step = new DirectStep(operation, topology.all().getFirst(), port, otherwise);
         step.own.execute(
@@ -74,6 +78,12 @@ final class DirectStep extends Timers.Alarm {
         return step.result;
     }
 
+    /** A traced read is left to the coordination, which has a span. */
+    private static boolean admits(RunCommands read, RequestPorts port) {
+        return !Span.current().isRecording()
+                && port.admit(read.requests().getFirst().sizeBytes(), read.deadlineNanos()) == null;
+    }
+
     private synchronized void watchDeadline() {
         hasAlarm = !hasEnded;
         if (hasAlarm) {
@@ -82,13 +92,21 @@ final class DirectStep extends Timers.Alarm {
     }
 
     /** Marks the step as ended, and stops its timer. Returns false if the step had ended before. */
-    private synchronized boolean end() {
-        boolean isFirst = !hasEnded;
-        hasEnded = true;
-        if (hasAlarm) {
-            port.timers().stop(this);
+    private boolean end() {
+        synchronized (this) {
+            if (hasEnded) {
+                return false;
+            }
+            hasEnded = true;
+            if (hasAlarm) {
+                port.timers().stop(this);
+            }
         }
-        return isFirst;
+        if (operation.holder() == 0) {
+            port.admission().leave(operation.requests().getFirst().sizeBytes());
+            port.admission().done();
+        }
+        return true;
     }
 
     private void confirm(Outcome<List<Execution>> outcome, HomeEpoch epoch, TopologyTargets targets) {
@@ -111,11 +129,12 @@ final class DirectStep extends Timers.Alarm {
         switch (outcome) {
             case Outcome.Done<List<Execution>>(List<Execution> executions) ->
                 result.complete(new Result.Done<>(take(executions)));
-            case Outcome.Refused<List<Execution>> _ -> {
+            case Outcome.Unknown<List<Execution>> _
+            when operation.holder() != 0 ->
+                fail(Failure.Reason.REFUSED_BY_REPLICAS, " was not done (" + outcome.trouble() + ").");
+            case Outcome.Refused<List<Execution>> _, Outcome.Unknown<List<Execution>> _ -> {
                 var _ = otherwise.run(new CommandSequence(operation, 1)).thenAccept(result::complete);
             }
-            case Outcome.Unknown<List<Execution>> _ ->
-                fail(Failure.Reason.REFUSED_BY_REPLICAS, " was not done (" + outcome.trouble() + ").");
         }
     }
 
