@@ -93,6 +93,7 @@ public final class SimulatedRedis implements AutoCloseable {
     private final int[] operations = new int[NAMES.size()];
     private final Set<Integer> redelivering;
     private final List<UnconfirmedPops> unconfirmed = new ArrayList<>();
+    private int commits;
     private boolean areBusesStalled;
     private boolean losesNextCommit;
     private Predicate<Command> isLost = _ -> false;
@@ -137,6 +138,11 @@ public final class SimulatedRedis implements AutoCloseable {
     /** How many operations the sessions of a node have given to its client API. */
     public int operations(int node) {
         return operations[node];
+    }
+
+    /** How many commits of programs all nodes have begun. */
+    public int commits() {
+        return commits;
     }
 
     /** On which the programs of a node travel. */
@@ -265,6 +271,7 @@ public final class SimulatedRedis implements AutoCloseable {
             @Override
             public <R> CompletionStage<Result<R>> execute(RequestContext context, Operation<R> operation) {
                 operations[node]++;
+                commits += operation instanceof CommitCommands ? 1 : 0;
                 if (operation instanceof RunCommands run && hasCommand(run, isDelayed)) {
                     isDelayed = _ -> false;
                     return CompletableFuture.supplyAsync(() -> operation, task -> time.schedule(task, delay.toNanos()))

@@ -96,6 +96,11 @@ public final class StagedWrites {
         return List.copyOf(byOrigin.sequencedValues());
     }
 
+    /** Whether the writes take less than a sixteenth of what a commit may have. */
+    public synchronized boolean isSmall() {
+        return writes.size() < MAX_ATOMIC_WRITES / 16 && bytes < MAX_ATOMIC_BYTES / 16;
+    }
+
     /** Whether the writes must be committed before the program goes on. This bounds their memory. */
     public synchronized boolean isFull() {
         return writes.size() >= MAX_ATOMIC_WRITES || bytes >= MAX_ATOMIC_BYTES;

@@ -141,6 +141,11 @@ public final class Observation implements CommandObserver {
     }
 
     @Override
+    public boolean isMonitored() {
+        return monitors.areAny();
+    }
+
+    @Override
     public long slowMicros() {
         return slow.thresholdMicros();
     }

@@ -1,9 +1,12 @@
 package io.dotkv.redis.database;
 
+import com.google.common.collect.Iterables;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
+import io.dotkv.replication.api.Access;
 import io.dotkv.replication.api.RunCommands;
 import io.dotkv.storage.api.strict.KeySpace;
 import java.util.List;
@@ -21,12 +24,16 @@ final class AvailableDatabase implements Database {
 
     private static final int MAX_RUNS = 32;
 
+    /** A script that names more keys runs alone, so that a batch has a bounded number of latches. */
+    private static final int MAX_BATCHED_KEYS = 32;
+
     /** The pause of a program that waits until all its partitions have been handed to their common home. */
     private static final long BETWEEN_HOMES_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
 
     private final Databases databases;
     private final int number;
     private final DeadlockHistory deadlocks = new DeadlockHistory();
+    private final ScriptQueue queue = new ScriptQueue(this);
 
     AvailableDatabase(Databases databases, int number) {
         this.number = number;
@@ -50,6 +57,59 @@ final class AvailableDatabase implements Database {
 
     @Override
     public CompletionStage<Reply> run(Requester caller, Scope scope, KeyProgram program) {
+        ScopedProgram scoped = new ScopedProgram(scope, program);
+        return batches(caller, scope)
+                ? enqueue(caller, List.of(scoped)).thenApply(List::getFirst)
+                : runAlone(caller, scoped);
+    }
+
+    @Override
+    public boolean batches(Requester caller, Scope scope) {
+        if (scope.form() != Scope.Form.SCRIPT
+                || !scope.writes()
+                || scope.instantMillis() != 0
+                || scope.keys().size() > MAX_BATCHED_KEYS
+                || caller.tellsOwnWritesApart()) {
+            return false;
+        }
+        ProgramPath path = pathOf(scope);
+        return path.hasHome()
+                && !path.takesCommonLatch(deadlocks, nowNanos())
+                && Iterables.all(scope.keys(), key -> caller.has(Access.Role.WRITE, number, key));
+    }
+
+    @Override
+    public CompletionStage<List<Reply>> runScripts(Requester caller, List<ScopedProgram> scripts) {
+        return Iterables.all(scripts, each -> batches(caller, each.scope()))
+                ? enqueue(caller, scripts)
+                : Database.super.runScripts(caller, scripts);
+    }
+
+    private CompletionStage<List<Reply>> enqueue(Requester caller, List<ScopedProgram> scripts) {
+        QueuedScripts queued = QueuedScripts.of(caller, scripts);
+        queue.add(queued);
+        return caller.onScheduler(queued.replies());
+    }
+
+    /** A run for all these scripts; null if their keys no longer have one home. */
+    @Nullable
+    LatchedRun sharedRun(List<QueuedScripts> all) {
+        ProgramPath path =
+                pathOf(new Scope(all.stream().map(QueuedScripts::anyKey).toList(), false, true).ofScript(Bytes.EMPTY));
+        return path.hasHome() ? new LatchedRun(databases, number, all.getFirst().caller(), path, deadlocks) : null;
+    }
+
+    long nowNanos() {
+        return databases.clock().monotonicNanos();
+    }
+
+    void ran(Scope scope, List<Key> used) {
+        databases.ran(number, scope, used);
+    }
+
+    CompletionStage<Reply> runAlone(Requester caller, ScopedProgram scoped) {
+        Scope scope = scoped.scope();
+        KeyProgram program = scoped.program();
         SortedMap<Bytes, Bytes> groups = scope.groups();
         ProgramPath path = pathOf(scope);
         if (!path.isLatched(groups.size())) {
@@ -92,7 +152,7 @@ final class AvailableDatabase implements Database {
         LatchedRun run = new LatchedRun(databases, number, caller, path, deadlocks);
         return run.carryOut(groups, program.apply(run)).thenCompose(reply -> {
             if (!run.hasGivenWay() || runsLeft == 1) {
-                databases.ran(number, path.scope(), run.keys());
+                ran(path.scope(), run.keys());
                 return CompletableFuture.completedFuture(reply);
             }
             // After a move, keys that prefer one home can have different ones for some seconds.

@@ -18,6 +18,7 @@ import io.dotkv.replication.api.StagedWrites;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -69,18 +70,29 @@ record CommandSender(
         });
     }
 
+    /** The sender for the commands of another client in the same program. */
+    CommandSender of(Requester other) {
+        return new CommandSender(databases, database, other, holder, epochs);
+    }
+
     /**
      * Commits staged changes, and passes the result to {@code onEnd} on any thread.
+     *
+     * @param others the further clients whose changes are among them
      */
-    void commit(StagedWrites staged, Consumer<Result<Integer>> onEnd) {
-        caller.start(
-                new CommitCommands(
-                        staged,
-                        databases.settings().level(),
-                        holder,
-                        databases.deadlineNanos(),
-                        Objects.requireNonNull(epochs)),
-                onEnd);
+    void commit(StagedWrites staged, Set<Requester> others, Consumer<Result<Integer>> onEnd) {
+        CommitCommands commit = new CommitCommands(
+                staged,
+                databases.settings().level(),
+                holder,
+                databases.deadlineNanos(),
+                Objects.requireNonNull(epochs));
+        caller.start(commit, result -> {
+            if (result instanceof Result.Done<Integer>(Integer copies)) {
+                others.forEach(other -> other.shared(commit, copies));
+            }
+            onEnd.accept(result);
+        });
     }
 
     private RunCommands operation(

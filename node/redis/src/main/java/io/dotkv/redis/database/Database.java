@@ -13,6 +13,9 @@ import java.util.concurrent.CompletionStage;
  * never complete exceptionally.
  */
 public interface Database {
+    /** How many scripts of one client may share a commit. */
+    int MAX_SCRIPTS = 64;
+
     int number();
 
     /** Whether this database holds the strict keys. All other databases are available databases. */
@@ -27,6 +30,21 @@ public interface Database {
     CompletionStage<List<Executed>> run(Requester caller, List<Command> commands);
 
     CompletionStage<Reply> run(Requester caller, Scope scope, KeyProgram program);
+
+    /** Whether a script may share its commit with others whose keys have the same home. */
+    default boolean batches(Requester caller, Scope scope) {
+        return false;
+    }
+
+    /**
+     * Runs scripts in order, each of them isolated. It may stop before the end of the list.
+     *
+     * @return the replies of the scripts that have run, at least one. The others have had no effect
+     */
+    default CompletionStage<List<Reply>> runScripts(Requester caller, List<ScopedProgram> scripts) {
+        return run(caller, scripts.getFirst().scope(), scripts.getFirst().program())
+                .thenApply(List::of);
+    }
 
     /** Whether a program would hold latches for all its keys. Only such a program can be forwarded to the home. */
     default boolean latches(Requester caller, Scope scope) {

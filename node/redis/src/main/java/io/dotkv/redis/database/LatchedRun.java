@@ -3,6 +3,7 @@ package io.dotkv.redis.database;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Executed;
+import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.LatchRequest;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
@@ -18,9 +19,12 @@ import io.dotkv.redis.program.RunTerms;
 import io.dotkv.replication.api.Access;
 import io.dotkv.replication.api.ProgramEpochs;
 import java.util.ArrayDeque;
+import java.util.IdentityHashMap;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -47,6 +51,15 @@ final class LatchedRun {
     private final DeadlockHistory deadlocks;
     private final ProgramRun run;
     private final Keys keyspace;
+
+    /** The clients of a {@link ScriptBatch} other than {@link #caller}. */
+    private final LinkedHashSet<Requester> others = new LinkedHashSet<>();
+
+    /** The commands of those clients that have changed something. */
+    private final IdentityHashMap<Command, Requester> authors = new IdentityHashMap<>(0);
+
+    /** Sends the commands, in the name of the client whose script is running. */
+    private volatile CommandSender active;
 
     /**
      * The steps that the program has asked for and that have not ended, in order. Only the first is running. A step
@@ -79,7 +92,8 @@ final class LatchedRun {
                         deadlocks.hasRecentDeadlock(beganNanos),
                         path.scope().instantMillis()),
                 new Facts());
-        this.keyspace = new Keys();
+        this.keyspace = new Keys(caller, this::runFirst);
+        this.active = sender;
     }
 
     /** The stage completes on the caller's scheduler, and never fails. */
@@ -94,10 +108,35 @@ final class LatchedRun {
                                 .thenApply(_ -> reply)));
     }
 
+    /**
+     * Begins the next script of a {@link ScriptBatch}.
+     *
+     * @param used gets the keys of the script's commands
+     */
+    synchronized Keyspace keyspaceFor(Requester member, Set<Key> used) {
+        run.share();
+        active = sender.of(member);
+        if (!member.equals(caller)) {
+            others.add(member);
+        }
+        return new Keys(member, (commands, origin) -> {
+            commands.forEach(command -> used.add(command.key()));
+            return runFirst(commands, origin);
+        });
+    }
+
+    synchronized boolean hasFailed() {
+        return run.hasFailed();
+    }
+
+    synchronized boolean isSmall() {
+        return run.isSmall();
+    }
+
     /** Runs a long command as a part of the program. The stage completes on any thread. */
     CompletionStage<Reply> inSteps(Command command, @Nullable String origin) {
         String named = Objects.requireNonNullElse(origin, command.verb().name());
-        return new StepRun(command, sender.databases(), step -> runStep(step, named)).run(caller);
+        return new StepRun(command, sender.databases(), step -> runStep(step, named)).run(active.caller());
     }
 
     /**
@@ -213,15 +252,20 @@ final class LatchedRun {
                 if (send.requests().getFirst() instanceof Command) {
                     epochs.latching(clock.monotonicNanos());
                 }
-                sender.start(
+                active.start(
                         send.requests(),
                         send.instantMillis(),
                         send.staged(),
-                        some -> decide(nowNanos -> run.executed(some, nowNanos)));
+                        some -> decide(nowNanos -> {
+                            noteAuthor(send.requests(), some);
+                            return run.executed(some, nowNanos);
+                        }));
             }
             case ProgramEffect.Commit commit ->
                 sender.commit(
-                        commit.staged(), copies -> decide(nowNanos -> run.committed(Errors.orThrow(copies), nowNanos)));
+                        commit.staged(),
+                        others,
+                        copies -> decide(nowNanos -> run.committed(Errors.orThrow(copies), nowNanos)));
 
             case ProgramEffect.Announce announce -> announce(announce);
             case ProgramEffect.AcquireCommonLatch(LatchRequest acquire) ->
@@ -233,6 +277,14 @@ final class LatchedRun {
             case ProgramEffect.RisksDeadlock _ -> deadlocks.add(script, beganNanos);
             case ProgramEffect.Answer(List<Executed> results) -> endStep().complete(results);
             case ProgramEffect.Fail(Reply.Failed error) -> endStep().completeExceptionally(new CommandException(error));
+        }
+    }
+
+    private void noteAuthor(List<? extends KeyRequest> requests, List<Executed> results) {
+        for (int at = 0; at < results.size() && !others.isEmpty(); at++) {
+            if (results.get(at).effect() != Executed.Effect.NONE && requests.get(at) instanceof Command command) {
+                authors.put(command, active.caller());
+            }
         }
     }
 
@@ -272,7 +324,13 @@ final class LatchedRun {
                 case Announcement.Message(Supplier<CompletionStage<?>> send) -> send.get();
                 case Announcement.Change(Command command, Executed executed, String origin) -> {
                     Executed confirmed = new Executed(executed.reply(), executed.effect(), copies);
-                    sender.databases().executed(caller, sender.database(), command, confirmed, origin);
+                    sender.databases()
+                            .executed(
+                                    authors.getOrDefault(command, caller),
+                                    sender.database(),
+                                    command,
+                                    confirmed,
+                                    origin);
                     yield null;
                 }
             };
@@ -319,16 +377,22 @@ final class LatchedRun {
 
     private final class Keys extends DirectKeyspace {
 
-        Keys() {
+        private final Requester client;
+        private final Sender direct;
+
+        Keys(Requester client, Sender direct) {
             super(
                     sender.databases(),
                     sender.database(),
-                    (commands, origin) -> caller.onScheduler(runFirst(commands, origin)));
+                    (commands, origin) ->
+                            client.onScheduler(direct.send(commands, origin).toCompletableFuture()));
+            this.client = client;
+            this.direct = direct;
         }
 
         @Override
         CompletionStage<List<Executed>> start(List<Command> commands, @Nullable String origin) {
-            return runFirst(commands, origin);
+            return direct.send(commands, origin);
         }
 
         @Override
@@ -355,12 +419,12 @@ final class LatchedRun {
 
         @Override
         public CompletionStage<Void> commitSoFar() {
-            return caller.onScheduler(ask(new ProgramStep.CommitSoFar())).thenRun(() -> {});
+            return client.onScheduler(ask(new ProgramStep.CommitSoFar())).thenRun(() -> {});
         }
 
         @Override
         public CompletionStage<Void> barrier() {
-            return caller.onScheduler(ask(new ProgramStep.Barrier())).thenRun(() -> {});
+            return client.onScheduler(ask(new ProgramStep.Barrier())).thenRun(() -> {});
         }
 
         @Override

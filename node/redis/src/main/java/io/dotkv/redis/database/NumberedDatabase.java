@@ -55,6 +55,18 @@ final class NumberedDatabase implements Database {
         return databases.enter(caller, number()) == null && of(caller).latches(caller, scope);
     }
 
+    @Override
+    public boolean batches(Requester caller, Scope scope) {
+        return databases.enter(caller, number()) == null && of(caller).batches(caller, scope);
+    }
+
+    @Override
+    public CompletionStage<List<Reply>> runScripts(Requester caller, List<ScopedProgram> scripts) {
+        return databases.enter(caller, number()) == null
+                ? of(caller).runScripts(caller, scripts)
+                : Database.super.runScripts(caller, scripts);
+    }
+
     private Database of(Requester caller) {
         return caller.isStrict(number()) ? strict : available;
     }

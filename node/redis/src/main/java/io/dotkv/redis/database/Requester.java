@@ -8,6 +8,7 @@ import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.kernel.system.WorkerThread;
 import io.dotkv.replication.api.Access;
 import io.dotkv.replication.api.ClientApi;
+import io.dotkv.replication.api.CommitCommands;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.Principal;
@@ -126,6 +127,28 @@ public final class Requester {
     /** Sets who sees the value of each operation that is done, on any thread and before its caller does. */
     public void onDone(@Nullable BiConsumer<Operation<?>, Object> listener) {
         onDone = listener;
+    }
+
+    /** Whether someone sees its operations, and would take the writes of a shared commit for its own. */
+    boolean tellsOwnWritesApart() {
+        return onDone != null;
+    }
+
+    /** Any thread. */
+    boolean hasUserOf(Requester other) {
+        RequestContext own = context;
+        RequestContext its = other.context;
+        return own != null
+                && its != null
+                && own.caller().name().equals(its.caller().name());
+    }
+
+    /** Notes a commit that another requester has made for this one too. Any thread. */
+    void shared(CommitCommands commit, int confirmedCopies) {
+        Partitioning partitioning = agreed.regionalPartitioning();
+        if (partitioning != null) {
+            writes().done(commit, confirmedCopies, partitioning);
+        }
     }
 
     /** Calls the client API. The stage never fails. */

@@ -2,6 +2,7 @@ package io.dotkv.redis.forward;
 
 import io.dotkv.commands.Argument;
 import io.dotkv.redis.Request;
+import io.dotkv.redis.database.Database;
 import io.dotkv.redis.session.ClientProgram;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.CommandSpec.Flag;
@@ -39,7 +40,8 @@ final class ForwardingRules {
     /** The requests that run a script or function. Null if the program cannot be forwarded. */
     static @Nullable List<Request> scriptsOf(ClientProgram program, CommandTable table) {
         if (program.sizeBytes() > MAX_BYTES
-                || (!program.isTransaction() && program.requests().size() != 1)) {
+                || (!program.isTransaction()
+                        && (program.requests().isEmpty() || program.requests().size() > Database.MAX_SCRIPTS))) {
             return null;
         }
         List<Request> scripts = new ArrayList<>();
@@ -49,7 +51,9 @@ final class ForwardingRules {
                 return null;
             } else if (command.has(Flag.SCRIPT)) {
                 scripts.add(request);
-            } else if (!(program.isTransaction() ? runsAnywhere(command) : kills(command, request))) {
+            } else if (!(program.isTransaction()
+                    ? runsAnywhere(command)
+                    : program.requests().size() == 1 && kills(command, request))) {
                 return null;
             }
         }

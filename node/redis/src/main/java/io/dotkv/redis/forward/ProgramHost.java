@@ -10,6 +10,7 @@ import io.dotkv.redis.forward.ProgramOutcome.NotBegun;
 import io.dotkv.redis.forward.ProgramStreams.Receiver;
 import io.dotkv.redis.forward.ProgramStreams.Sender;
 import io.dotkv.redis.session.ClientProgram;
+import io.dotkv.redis.session.ScriptPipeline;
 import io.dotkv.redis.session.Session;
 import io.dotkv.redis.session.Sessions;
 import io.dotkv.redis.transaction.TransactionCommands;
@@ -197,6 +198,8 @@ public final class ProgramHost {
         private static CompletionStage<Reply> run(Session session, ClientProgram program) {
             if (program.isTransaction()) {
                 return TransactionCommands.runForwarded(session, program);
+            } else if (program.requests().size() > 1) {
+                return ScriptPipeline.run(session, program.requests());
             }
             Request request = program.requests().getFirst();
             return session.run(

@@ -92,6 +92,8 @@ public final class ProgramRun {
     private Reply.@Nullable Failed fatalError;
 
     private boolean hasLeftItsHome;
+    private boolean isShared;
+    private boolean needsOwnRun;
 
     /**
      * Whether a commit has succeeded, or a commit before the end of the run has begun. The run can then no longer be
@@ -153,7 +155,30 @@ public final class ProgramRun {
         }
     }
 
+    /** Notes that the run is shared by several scripts. It then commits only at its end, and stays atomic. */
+    public void share() {
+        isShared = true;
+    }
+
+    private void requireOwnRun() {
+        if (isShared) {
+            needsOwnRun = true;
+            throw new CommandException(Reply.Failed.notApplied("The script cannot share its commit."));
+        }
+    }
+
+    /** Whether a step has failed, so that the run will not commit. */
+    public boolean hasFailed() {
+        return fatalError != null;
+    }
+
+    /** Whether the changes so far leave nearly all room of a commit to a further script. */
+    public boolean isSmall() {
+        return uncommitted.staged().isSmall();
+    }
+
     private void commitMidway() {
+        requireOwnRun();
         latches.written();
         hasCommitted = true;
         doNext(Task.COMMIT, Task.ANNOUNCE);
@@ -268,7 +293,9 @@ public final class ProgramRun {
     private void checkHome() {
         if (!isAtomic() || facts.areAtHome(run().commands())) {
             return;
-        } else if (uncommitted.staged().isEmpty()) {
+        }
+        requireOwnRun();
+        if (uncommitted.staged().isEmpty()) {
             uncommitted.allowParts();
         } else if (hasCommitted) {
             doNext(Task.COMMIT, Task.CHECK_HOME);
@@ -282,6 +309,7 @@ public final class ProgramRun {
         if (!uncommitted.hasRoomForAnnouncements()) {
             commitMidway();
         } else if (uncommitted.staged().isFull()) {
+            requireOwnRun();
             doNext(Task.COMMIT);
         }
     }
@@ -460,9 +488,9 @@ public final class ProgramRun {
         latches.endAt(LISTING_NANOS, "ERR a script or transaction that lists keys has at most 30 s: use SCAN");
     }
 
-    /** Whether the program can run again, since a deadlock or a replica's failure has ended it without a change. */
+    /** Whether the program can run again, since it has ended without a change, as after a deadlock. */
     public boolean hasGivenWay() {
-        return hasLeftItsHome || latches.hasGivenWay() || wasGivenUp();
+        return hasLeftItsHome || needsOwnRun || latches.hasGivenWay() || wasGivenUp();
     }
 
     /** Whether the run has given way because a node with its writes could not run its next command. */

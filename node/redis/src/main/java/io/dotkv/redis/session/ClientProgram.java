@@ -11,7 +11,7 @@ import java.util.SequencedMap;
  * A script or transaction as a client has sent it.
  *
  * @param database the one that is selected when it begins
- * @param requests those between {@code MULTI} and {@code EXEC}, or else only one
+ * @param requests those between {@code MULTI} and {@code EXEC}, those of a {@link ScriptPipeline}, or else only one
  * @param watched the keys of {@code WATCH}, with their versions at that time
  */
 public record ClientProgram(

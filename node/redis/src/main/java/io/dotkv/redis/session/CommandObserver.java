@@ -35,4 +35,9 @@ public interface CommandObserver {
 
     /** A request has not reached its handler. */
     default void refused(@Nullable CommandSpec command, Reply.Failed refusal) {}
+
+    /** Whether a client of {@code MONITOR} sees the commands. */
+    default boolean isMonitored() {
+        return false;
+    }
 }

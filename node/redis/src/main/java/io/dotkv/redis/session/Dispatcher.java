@@ -5,10 +5,12 @@ import io.dotkv.commands.Reply;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.database.Database;
 import io.dotkv.redis.database.Errors;
+import io.dotkv.redis.database.Scope;
 import io.dotkv.redis.session.CommandObserver.Source;
 import io.dotkv.replication.api.RunCommands;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
@@ -16,8 +18,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests of one connection, which it runs in order. Consecutive commands on one key go to the database together.
- * Any other request begins when all before it have been answered. On the session's scheduler.
+ * The requests of one connection, which it runs in order. Consecutive commands on one key go to the database together,
+ * and so do consecutive scripts. Any other request begins when all before it have been answered. On the session's
+ * scheduler.
  */
 final class Dispatcher {
 
@@ -136,7 +139,7 @@ final class Dispatcher {
             answer(queueing == null ? refusal : queueing.refused(command, refusal), command);
         } else if (queueing != null && !Objects.requireNonNull(command).has(CommandSpec.Flag.UNQUEUED)) {
             answer(queueing.add(command, request), command);
-        } else if (!beginBatch()) {
+        } else if (!beginBatch() && !beginScripts()) {
             CommandSpec known = Objects.requireNonNull(command);
             startWork();
             session.began(Source.CLIENT, known, request);
@@ -184,6 +187,35 @@ final class Dispatcher {
                 Reply reply = all.get(at).reply();
                 boolean isOk = specs.get(at).handler() instanceof Handler.Batchable && !(reply instanceof Reply.Failed);
                 end(isOk ? Reply.OK : reply, specs.get(at), shareNanos);
+            }
+        });
+        return true;
+    }
+
+    /**
+     * False unless the backlog begins with several scripts that can share a commit. Tracking and monitors have to hear
+     * of each script just before its commands, so with them scripts begin one at a time.
+     */
+    private boolean beginScripts() {
+        List<Request> scripts =
+                backlog.size() < 2 || session.reads() != null || node.observer().isMonitored()
+                        ? List.of()
+                        : ScriptPipeline.firstOf(backlog, session);
+        if (scripts.size() < 2) {
+            return false;
+        }
+
+        startWork();
+        ClientProgram program = new ClientProgram(session.database(), scripts, false, Collections.emptySortedMap());
+        Scope scope = ScriptPipeline.commandOf(session, scripts.getFirst()).scopeOf(scripts.getFirst());
+        CompletionStage<Reply> running = session.caller()
+                .guard(() -> node.route().run(session, program, scope, () -> ScriptPipeline.run(session, scripts)));
+        finish(running, ofAll -> {
+            List<Reply> replies =
+                    ofAll instanceof Reply.Items some ? some.items() : Collections.nCopies(scripts.size(), ofAll);
+            long shareNanos = spentNanos() / replies.size();
+            for (int at = 0; at < replies.size(); at++) {
+                end(replies.get(at), ScriptPipeline.commandOf(session, scripts.get(at)), shareNanos);
             }
         });
         return true;
