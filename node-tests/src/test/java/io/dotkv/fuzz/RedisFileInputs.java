@@ -15,6 +15,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -35,8 +36,11 @@ final class RedisFileInputs {
             if (!WRITES_FAR
                     .matcher(new String(input, StandardCharsets.ISO_8859_1))
                     .find()) {
-                for (LogReplay replay = new LogReplay(files, survey, 16 << 10); replay.hasNext(); ) {
-                    var _ = replay.next(false);
+                try (LogReplay replay =
+                        new LogReplay(files, survey, 16 << 10, Path.of(System.getProperty("java.io.tmpdir")))) {
+                    while (replay.hasNext()) {
+                        var _ = replay.next(false);
+                    }
                 }
             }
         }

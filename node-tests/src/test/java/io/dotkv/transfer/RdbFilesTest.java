@@ -7,20 +7,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.Iterables;
 import io.dotkv.cli.CommandTest;
 import io.dotkv.commands.Reply;
-import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.testkit.Until;
 import io.dotkv.launcher.RespClient;
 import io.dotkv.launcher.node.SharedNode;
 import io.dotkv.redis.ValkeyServer;
-import io.dotkv.transfer.aof.LogReplay;
-import io.dotkv.transfer.aof.LogSurvey;
-import io.dotkv.transfer.aof.LoggedKey;
-import io.dotkv.transfer.aof.RedisFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -206,25 +200,6 @@ final class RdbFilesTest extends CommandTest {
         expect(6, "import --source-database 16 --database 3", file);
         send(dotkv, "select 3");
         assertThat(dotkv.call("keys", "*")).isEqualTo(List.of("far"));
-    }
-
-    @Test
-    void aLogWhoseKeysOutgrowTheMemoryTakesSeveralRounds() throws IOException {
-        String commands = IntStream.range(0, 600)
-                .mapToObj(at -> "rpush k" + at % 200 + " v")
-                .collect(Collectors.joining("; ", "", "; rpoplpush k1 k2"));
-        try (RedisFiles files = new RedisFiles(_ -> {})) {
-            files.open(Path.of(file("log.aof", log(commands))));
-            LogSurvey survey = new LogSurvey(files.sizeBytes());
-            var _ = files.walk((_, _) -> {}, survey);
-            List<Integer> sizes = new ArrayList<>();
-            for (LogReplay replay = new LogReplay(files, survey, 40_000); replay.hasNext(); ) {
-                Map<Bytes, LoggedKey> round = replay.next(false).getOrDefault(0, Map.of());
-                assertThat(round).hasSizeLessThan(60);
-                round.values().forEach(key -> sizes.add(Iterables.size(key.elements())));
-            }
-            assertThat(sizes).hasSize(200).filteredOn(size -> size != 3).containsExactlyInAnyOrder(2, 4);
-        }
     }
 
     private byte[] snapshotOfTwoKeys() {

@@ -8,115 +8,142 @@ import io.dotkv.commands.rdb.ValueSize;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Element;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 
 /**
- * Finds what the keys that a log changes hold at its end. Each round walks the files, and keeps one share of these keys
- * in memory. When they outgrow it, the round leaves half of its share to a later one. One thread.
+ * Finds what the keys that a log changes hold at its end. If these keys outgrow the memory, one further walk divides
+ * their steps among 32 temporary files, and each round replays one such <i>share</i>. A share that is still too large
+ * is divided by the next bits of its keys' {@linkplain LogSurvey#groupOf groups}. Those last for seven divisions, so at
+ * most 224 files are open. One thread.
  */
-public final class LogReplay {
+public final class LogReplay implements AutoCloseable {
 
-    /** More than a word of a command can add to the memory, beside its bytes. */
-    private static final int WORD_OVERHEAD_BYTES = 300;
+    private static final int DIVISION_BITS = 5;
+    private static final int SHARES = 1 << DIVISION_BITS;
 
     private final RedisFiles files;
     private final LogSurvey survey;
     private final long memoryBytes;
+    private final Path temporaryFolder;
     private final Deque<Share> shares = new ArrayDeque<>();
-    private Share share = new Share(0, 0);
-    private LoggedKeys keys = new LoggedKeys();
-    private long estimatedBytes;
-    private long allowedBytes;
+    private final LoggedKeys keys = new LoggedKeys();
+    private boolean hasBegun;
 
-    /** The keys whose {@linkplain LogSurvey#groupOf group} has these bits under a mask. */
-    private record Share(int mask, int bits) {
-        boolean has(int group) {
-            return (group & mask) == bits;
-        }
+    /** @param usedBits how many low bits the groups of its keys have in common */
+    private record Share(StepFile file, int usedBits) {}
+
+    private interface StepSource {
+        void walk(Consumer<ReplayStep> taker) throws IOException;
     }
 
     /** @param memoryBytes for the keys of a round. One key, or keys that commands combine, can take more */
-    public LogReplay(RedisFiles files, LogSurvey survey, long memoryBytes) {
+    public LogReplay(RedisFiles files, LogSurvey survey, long memoryBytes, Path temporaryFolder) {
         this.files = files;
         this.survey = survey;
         this.memoryBytes = memoryBytes;
-        if (survey.changesKeys()) {
-            shares.add(share);
-        }
+        this.temporaryFolder = temporaryFolder;
     }
 
     public boolean hasNext() {
-        return !shares.isEmpty();
+        return hasBegun ? !shares.isEmpty() : survey.changesKeys();
     }
 
     /**
-     * The keys of the next round, by their databases. The next call takes their memory back.
+     * The keys of the next round, by their databases. There can be none. The next call takes their memory back.
      *
      * @param salvages whether damage only ends the files
+     * @throws StepFileException if a temporary file fails
      */
     public SortedMap<Integer, Map<Bytes, LoggedKey>> next(boolean salvages) throws IOException {
         keys.databases().clear();
-        keys = new LoggedKeys();
-        share = shares.pop();
-        estimatedBytes = 0;
-        allowedBytes = memoryBytes;
+        if (hasBegun) {
+            Share share = shares.pop();
+            try (StepFile file = share.file) {
+                replay(file::walk, share.usedBits);
+            }
+        } else {
+            hasBegun = true;
+            replay(taker -> walkFiles(taker, salvages), 0);
+        }
+        return keys.databases();
+    }
+
+    private void replay(StepSource source, int usedBits) throws IOException {
         try {
-            var _ = files.walk(this::take, this::take);
+            source.walk(new ReplayRound(keys, survey, memoryBytes)::take);
+        } catch (ReplayRound.OutgrownException _) {
+            keys.databases().clear();
+            divide(source, usedBits);
+        }
+    }
+
+    private void divide(StepSource source, int usedBits) throws IOException {
+        List<StepFile> parts = new ArrayList<>();
+        while (parts.size() < SHARES) {
+            parts.add(new StepFile(temporaryFolder));
+            shares.push(new Share(parts.getLast(), usedBits + DIVISION_BITS));
+        }
+        source.walk(step -> {
+            if (step instanceof LoggedCommand command && command.changesDatabases()) {
+                parts.forEach(part -> part.add(step));
+            } else {
+                parts.get((survey.groupOf(keyOf(step)) >>> usedBits) & (SHARES - 1))
+                        .add(step);
+            }
+        });
+    }
+
+    /** All keys of a command have the same group. */
+    private static Bytes keyOf(ReplayStep step) {
+        return switch (step) {
+            case LoggedCommand command -> command.targets().getFirst();
+            case ReplayStep.SnapshotKey key -> key.name();
+            case ReplayStep.UnreadKey key -> key.name();
+        };
+    }
+
+    private void walkFiles(Consumer<ReplayStep> taker, boolean salvages) throws IOException {
+        try {
+            var _ = files.walk((item, file) -> passKey(item, file, taker), command -> passCommand(command, taker));
         } catch (BadFileException damage) {
             if (!salvages) {
                 throw damage;
             }
         }
-        return keys.databases();
     }
 
-    private boolean isWanted(Bytes name) {
-        return share.has(survey.groupOf(name));
-    }
-
-    private void take(RdbItem item, RdbFile file) throws IOException {
-        if (item instanceof RdbItem.ForeignKey(int database, Bytes name, String type)
-                && survey.changes(name)
-                && isWanted(name)) {
-            LoggedKey key = new LoggedKey();
-            key.lose("DotKV has no type " + type);
-            keys.in(database).put(name, key);
-        } else if (item instanceof RdbItem.RdbKey stored && survey.changes(stored.name()) && isWanted(stored.name())) {
-            LoggedKey key = load(stored, file);
-            keys.in(stored.database()).put(stored.name(), key);
-            grow(key.sizeBytes() + stored.name().length());
+    private void passKey(RdbItem item, RdbFile file, Consumer<ReplayStep> taker) throws IOException {
+        if (item instanceof RdbItem.ForeignKey(int database, Bytes name, String type) && survey.changes(name)) {
+            taker.accept(new ReplayStep.UnreadKey(database, name, "DotKV has no type " + type));
+        } else if (item instanceof RdbItem.RdbKey key && survey.changes(key.name())) {
+            taker.accept(read(key, file));
         }
     }
 
-    private static LoggedKey load(RdbItem.RdbKey stored, RdbFile file) throws IOException {
+    private static ReplayStep read(RdbItem.RdbKey key, RdbFile file) throws IOException {
         List<Element> elements = new ArrayList<>();
         ValueSize size = file.readValue(ThreadLocalRandom.current().nextLong(), elements::add);
-        LoggedKey key = new LoggedKey();
-        try {
-            CommandException.unless(
-                    size.isWhole(),
-                    "a part has " + size.largestBytes() + " bytes, more than a replay of the log takes");
-            key.fill(stored.kind(), elements, stored.expiresMillis());
-        } catch (CommandException tooLarge) {
-            key.lose(String.valueOf(tooLarge.getMessage()));
-        }
-        return key;
+        return size.isWhole()
+                ? new ReplayStep.SnapshotKey(key.database(), key.name(), key.kind(), key.expiresMillis(), elements)
+                : new ReplayStep.UnreadKey(
+                        key.database(),
+                        key.name(),
+                        "a part has " + size.largestBytes() + " bytes, more than a replay of the log takes");
     }
 
-    private void take(LoggedCommand logged) {
+    private static void passCommand(LoggedCommand logged, Consumer<ReplayStep> taker) {
         try {
             for (LoggedCommand command : logged.split()) {
-                List<Bytes> targets = command.targets();
-                if (targets.isEmpty() || isWanted(targets.getFirst())) {
-                    keys.run(command);
-                    grow(addedBy(command));
+                if (command.changesDatabases() || !command.targets().isEmpty()) {
+                    taker.accept(command);
                 }
             }
         } catch (CommandException _) {
@@ -124,54 +151,11 @@ public final class LogReplay {
         }
     }
 
-    /** An estimate. The words of a command do not tell how much it stores of other keys, or how far it writes. */
-    private long addedBy(LoggedCommand command) {
-        long bytes = 0;
-        for (Bytes word : command.words()) {
-            bytes += WORD_OVERHEAD_BYTES + word.length();
-        }
-        if (!command.sources().isEmpty() || command.name().startsWith("restore")) {
-            for (Bytes name : command.targets()) {
-                LoggedKey stored = keys.in(command.database()).get(name);
-                bytes += stored == null ? 0 : stored.sizeBytes();
-            }
-        }
-        return bytes;
-    }
-
-    /** The estimate only grows, so the keys are measured before they are divided. */
-    private void grow(long bytes) {
-        estimatedBytes += bytes;
-        if (estimatedBytes <= allowedBytes) {
-            return;
-        }
-        estimatedBytes = measure();
-        while (estimatedBytes > memoryBytes / 4 * 3 && halve()) {
-            estimatedBytes = measure();
-        }
-        allowedBytes = Math.max(memoryBytes, estimatedBytes + estimatedBytes / 4);
-    }
-
-    private long measure() {
-        return keys.databases().values().stream()
-                .flatMap(database -> database.entrySet().stream())
-                .mapToLong(key -> key.getKey().length() + key.getValue().sizeBytes())
-                .sum();
-    }
-
-    /** False if all keys in memory must stay together. */
-    private boolean halve() {
-        IntSummaryStatistics groups = keys.databases().values().stream()
-                .flatMap(database -> database.keySet().stream())
-                .mapToInt(survey::groupOf)
-                .summaryStatistics();
-        if (groups.getMin() >= groups.getMax()) {
-            return false;
-        }
-        int bit = share.mask + 1;
-        shares.push(new Share(share.mask | bit, share.bits | bit));
-        share = new Share(share.mask | bit, share.bits);
-        keys.databases().values().forEach(database -> database.keySet().removeIf(name -> !isWanted(name)));
-        return true;
+    /** Frees the keys, and removes the temporary files. */
+    @Override
+    public void close() {
+        keys.databases().clear();
+        shares.forEach(share -> share.file.close());
+        shares.clear();
     }
 }

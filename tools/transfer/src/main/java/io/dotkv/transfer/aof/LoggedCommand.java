@@ -15,7 +15,7 @@ import java.util.Set;
  * @param name the first word, in lower case
  * @param isWhole false if a word was too long for any node, and was replaced by an empty one
  */
-public record LoggedCommand(int database, String name, List<Bytes> words, boolean isWhole) {
+public record LoggedCommand(int database, String name, List<Bytes> words, boolean isWhole) implements ReplayStep {
 
     /** They change no key, or only what DotKV does not keep. */
     private static final Set<String> WITHOUT_EFFECT =
@@ -90,6 +90,11 @@ public record LoggedCommand(int database, String name, List<Bytes> words, boolea
             case "eval", "evalsha", "fcall" -> counted(2);
             default -> List.of(word(1));
         };
+    }
+
+    /** Whether it changes keys that it does not name. */
+    boolean changesDatabases() {
+        return name.equals("flushall") || name.equals("flushdb") || name.equals("swapdb");
     }
 
     /** The further keys that it reads. */

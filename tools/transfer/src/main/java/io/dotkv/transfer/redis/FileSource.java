@@ -21,6 +21,7 @@ import io.dotkv.transfer.aof.LogReplay;
 import io.dotkv.transfer.aof.LogSurvey;
 import io.dotkv.transfer.aof.LoggedKey;
 import io.dotkv.transfer.aof.RedisFiles;
+import io.dotkv.transfer.aof.StepFileException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -273,13 +274,22 @@ final class FileSource implements ImportSource {
     }
 
     private void readChanged(Importer importer) throws IOException {
-        LogReplay replay = new LogReplay(files, log, Runtime.getRuntime().maxMemory() / 2);
-        while (replay.hasNext()) {
-            for (var database : replay.next(damage.isPresent()).entrySet()) {
-                for (var key : database.getValue().entrySet()) {
-                    if (!importer.isStopped() && selects(database.getKey(), key.getKey(), importer)) {
-                        copy(key.getKey(), key.getValue(), importer);
-                    }
+        Path folder = Path.of(System.getProperty("java.io.tmpdir"));
+        try (LogReplay replay = new LogReplay(files, log, Runtime.getRuntime().maxMemory() / 2, folder)) {
+            while (replay.hasNext()) {
+                showProgress(files.sizeBytes());
+                copyRound(replay, importer);
+            }
+        } catch (StepFileException failure) {
+            throw new SourceException(ExitCode.UNAVAILABLE, String.valueOf(failure.getMessage()));
+        }
+    }
+
+    private void copyRound(LogReplay replay, Importer importer) throws IOException {
+        for (var database : replay.next(damage.isPresent()).entrySet()) {
+            for (var key : database.getValue().entrySet()) {
+                if (!importer.isStopped() && selects(database.getKey(), key.getKey(), importer)) {
+                    copy(key.getKey(), key.getValue(), importer);
                 }
             }
         }
