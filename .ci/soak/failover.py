@@ -1,4 +1,4 @@
-"""What sentinel-check and cluster-check share: nodes that can be killed, paused and cut off, and clients that write."""
+"""What the checks of clusters share: nodes that can be killed, paused and cut off, and clients that write."""
 
 import contextlib
 import os
@@ -50,6 +50,8 @@ class Cluster:
         self.folder = folder
         self.options = options
         self.founders = size
+        self.partitions = 16
+        self.java_options = (ROOT / "system-tests/node.options").read_text().strip()
         self.nodes = list(range(size))
         self.listen, self.relays, self.redis = ([first_port + size * kind + n for n in self.nodes] for kind in range(3))
         self.processes: dict[int, subprocess.Popen[bytes]] = {}
@@ -71,11 +73,11 @@ class Cluster:
         seeds = ",".join(f"127.0.0.1:{port}" for port in self.relays)
         options = (
             f"--name n{node} --listen 127.0.0.1:{self.listen[node]} --advertise 127.0.0.1:{self.relays[node]} "
-            f"--redis 127.0.0.1:{self.redis[node]} --seeds {seeds} --expect {self.founders} --partitions 16 "
-            f"{self.options_of(node)}"
+            f"--redis 127.0.0.1:{self.redis[node]} --seeds {seeds} --expect {self.founders} "
+            f"--partitions {self.partitions} {self.options_of(node)}"
         )
         command = [str(ROOT / "bin/dotkv"), "node", *options.split(), "--data", str(self.folder / f"n{node}")]
-        variables = os.environ | {"DOTKV_JAVA_OPTS": (ROOT / "system-tests/node.options").read_text().strip()}
+        variables = os.environ | {"DOTKV_JAVA_OPTS": self.java_options}
         with open(self.folder / f"n{node}.log", "a") as log:
             self.processes[node] = subprocess.Popen(command, stdout=log, stderr=log, env=variables)
 
