@@ -1,6 +1,7 @@
 package io.dotkv.launcher;
 
 import io.dotkv.cli.api.Console;
+import io.dotkv.launcher.node.EmbeddedNode;
 import io.dotkv.telemetry.live.OneLog;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -9,16 +10,17 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
  * The runs from which Java learns the classes and the profiles of methods for its caches.
  * {@code dotkv --make-class-cache} starts them.
  *
- * <p>With {@code nodes FOLDER PROGRAM…}, two nodes form a cluster on loopback, and the program runs with their
- * endpoints as its last argument. With {@code profiles} in place of {@code nodes}, a cluster of three nodes and a
- * single node also get enough requests for Java to optimize their code. With {@code commands ENDPOINTS}, the most
- * common commands run.
+ * <p>With {@code nodes FOLDER PROGRAM…}, three nodes form a cluster on loopback, and the program runs with their
+ * endpoints as its last argument. They get Redis commands, also after a handover and a takeover. With {@code profiles}
+ * in place of {@code nodes}, they and a single node get enough requests for Java to optimize their code. With
+ * {@code commands ENDPOINTS}, the most common commands run.
  */
 public final class ClassCacheTraining {
     private static final long FORMING_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -54,20 +56,38 @@ public final class ClassCacheTraining {
         System.exit(0);
     }
 
-    private record TrainedCluster(String endpoints, List<String> redis) {}
+    /** @param failing all nodes but the last, in the order in which they become the home */
+    private record TrainedCluster(String endpoints, List<String> redis, List<EmbeddedNode> failing) {}
 
     private static void runNodes(Path folder, List<String> program, boolean withProfiles)
             throws IOException, InterruptedException {
-        if (!withProfiles) {
-            TrainedCluster cluster = start(folder, freeAddresses(4), 2);
-            await(new ProcessBuilder(with(program, cluster.endpoints())));
-            RedisTraining.run(cluster.redis(), 1, 2);
-            return;
-        }
         List<String> addresses = freeAddresses(8);
-        TrainedCluster three = start(folder.resolve("three"), addresses.subList(0, 6), 16);
-        TrainedCluster one = start(folder.resolve("one"), addresses.subList(6, 8), 16);
-        await(new ProcessBuilder(with(program, three.endpoints())));
+        TrainedCluster three = start(folder.resolve("three"), addresses.subList(0, 6), withProfiles ? 16 : 2);
+        if (withProfiles) {
+            TrainedCluster one = start(folder.resolve("one"), addresses.subList(6, 8), 16);
+            await(new ProcessBuilder(with(program, three.endpoints())));
+            runBenchmarks(three, one);
+        } else {
+            await(new ProcessBuilder(with(program, three.endpoints())));
+            RedisTraining.run(three.redis(), 1, 1);
+        }
+        runFaults(three);
+    }
+
+    /** Faults come last: Java uses a profile early only if the classes that it names have been initialized. */
+    private static void runFaults(TrainedCluster three) throws InterruptedException {
+        List<String> survivor = List.of(three.redis().getLast());
+        try (EmbeddedNode first = three.failing().get(0);
+                EmbeddedNode second = three.failing().get(1)) {
+            first.handOver();
+            RedisTraining.run(survivor, 1, 1);
+            second.stopListening();
+            RedisTraining.run(survivor, 1, 1);
+        }
+    }
+
+    private static void runBenchmarks(TrainedCluster three, TrainedCluster one)
+            throws IOException, InterruptedException {
         // The kinds of traffic alternate, so that a profile has seen them all when its method is optimized.
         for (String benchmark : BENCHMARKS) {
             for (TrainedCluster cluster : List.of(three, one)) {
@@ -78,19 +98,23 @@ public final class ClassCacheTraining {
     }
 
     /** @param addresses the first half is for gRPC, and the second half for Redis */
-    private static TrainedCluster start(Path folder, List<String> addresses, int partitions) {
+    private static TrainedCluster start(Path folder, List<String> addresses, int partitions) throws IOException {
         int size = addresses.size() / 2;
-        TrainedCluster cluster =
-                new TrainedCluster(String.join(",", addresses.subList(0, size)), addresses.subList(size, 2 * size));
+        String endpoints = String.join(",", addresses.subList(0, size));
+        List<String> redis = addresses.subList(size, 2 * size);
+        List<EmbeddedNode> failing = new ArrayList<>();
         for (int index = 0; index < size; index++) {
-            String node = "node --expect " + size + " --partitions " + partitions + " --seeds " + cluster.endpoints()
-                    + " --listen " + addresses.get(index) + " --redis "
-                    + cluster.redis().get(index);
+            String options = "--name n" + index + " --expect " + size + " --partitions " + partitions + " --seeds "
+                    + endpoints + " --listen " + addresses.get(index) + " --redis " + redis.get(index);
             String data = "--data=" + folder.resolve("node" + index);
-            // Where a node cannot run, the cache gets the classes that were needed until then.
-            Thread.ofPlatform().start(() -> System.exit(run(node, data)));
+            if (index < size - 1) {
+                failing.add(EmbeddedNode.start(with(List.of(options.split(" ")), data), UnaryOperator.identity()));
+            } else {
+                // Where a node cannot run, the cache gets the classes that were needed until then.
+                Thread.ofPlatform().start(() -> System.exit(run("node " + options, data)));
+            }
         }
-        return cluster;
+        return new TrainedCluster(endpoints, redis, failing);
     }
 
     /** In a process of its own, since the code of a client would distort the profiles. */

@@ -28,7 +28,8 @@ final class RedisTraining {
             List.of("HSET hash:@ data VALUE at @", "HGETALL hash:@", "MGET key:@ lock:@", "PUBLISH news @", "PING"),
             List.of("MULTI", "SADD queues @", "LPUSH queue VALUE", "EXEC"),
             List.of("BRPOPLPUSH queue active 1"),
-            List.of("EVAL SCRIPT 3 active done job:@ @"));
+            List.of("EVAL SCRIPT 3 active done job:@ @"),
+            List.of("EVAL JOB 5 id waiting taken marker events VALUE", "BZPOPMIN marker 1"));
 
     private static final String SCRIPT = """
             local job = cjson.decode(cjson.encode({data = redis.call('rpop', KEYS[1])}))
@@ -37,6 +38,26 @@ final class RedisTraining {
             redis.call('pexpire', KEYS[3], 60000)
             for _, due in ipairs(redis.call('zrangebyscore', KEYS[2], 0, 100)) do redis.call('zrem', KEYS[2], due) end
             return {job.data, redis.call('hget', KEYS[3], 'attempts'), 1}""";
+
+    /** The life of a job in a queue such as BullMQ. */
+    private static final String JOB = """
+            local options = cmsgpack.unpack(cmsgpack.pack({prefix = 'task:', delay = 0}))
+            local id = redis.call('incr', KEYS[1])
+            local key = options.prefix .. id
+            local function emit(...) redis.call('xadd', KEYS[5], 'maxlen', '~', 10000, '*', 'id', id, ...) end
+            redis.call('hmset', key, 'data', ARGV[1], 'options', cjson.encode(options), 'delay', options.delay)
+            redis.call('lpush', KEYS[2], id)
+            redis.call('zadd', KEYS[4], 0, id)
+            emit('event', 'waiting')
+            redis.call('rpoplpush', KEYS[2], KEYS[3])
+            redis.call('set', key .. ':lock', id, 'px', 30000)
+            emit('event', 'active')
+            local job = redis.call('hgetall', key)
+            if redis.call('exists', key) == 1 and tonumber(redis.call('hmget', key, 'delay', 'at')[1]) <= #job then
+              redis.call('lrem', KEYS[3], -1, redis.call('get', key .. ':lock'))
+              redis.call('del', key .. ':lock', key)
+            end
+            return {job, redis.call('llen', KEYS[2]) + redis.call('zcard', KEYS[4])}""";
 
     private RedisTraining() {}
 
@@ -78,6 +99,7 @@ final class RedisTraining {
         for (String word : words) {
             String text = switch (word) {
                 case "SCRIPT" -> SCRIPT;
+                case "JOB" -> JOB;
                 case "VALUE" -> "v".repeat(1 + number);
                 default -> word.replace("@", Integer.toString(number));
             };

@@ -89,6 +89,16 @@ public final class EmbeddedNode implements AutoCloseable {
         return node.failure();
     }
 
+    /** Gives its commands to another home, as at the beginning of a stop, but stays a replica. */
+    public void handOver() {
+        node.handOver();
+    }
+
+    /** Becomes unreachable for the other nodes without a handover, as at a crash. It must still be closed. */
+    public void stopListening() throws InterruptedException {
+        node.stopListening();
+    }
+
     /** Stops in order, as at SIGTERM. */
     @Override
     public void close() {

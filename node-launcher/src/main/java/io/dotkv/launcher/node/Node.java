@@ -291,6 +291,11 @@ final class Node {
         }
     }
 
+    /** Closes the gRPC port and its connections, without a word to the other members. */
+    void stopListening() throws InterruptedException {
+        server.stop(0);
+    }
+
     Layers layers() {
         return layers;
     }
@@ -373,7 +378,7 @@ final class Node {
         LOG.info("node {} stops", settings.name());
         pod.ifPresent(PodSupervisor::stop);
         server.leaveService();
-        handOver(layers.replication());
+        handOver();
         redis.ifPresent(RedisServices::stop);
         drain(layers.replication());
         metrics.close();
@@ -401,7 +406,8 @@ final class Node {
     }
 
     /** The handover ends by itself within seconds. The limit here is for a scheduler that has failed. */
-    private static void handOver(@Nullable LocalReplication replication) {
+    void handOver() {
+        LocalReplication replication = layers.replication();
         if (replication != null) {
             replication
                     .handOver()
