@@ -49,7 +49,7 @@ public final class ClassCacheTraining {
                 List<String> program = List.of(arguments).subList(2, arguments.length);
                 runNodes(Path.of(arguments[1]), program, arguments[0].equals("profiles"));
             }
-        } catch (IOException | InterruptedException | RuntimeException e) {
+        } catch (IOException | InterruptedException | RuntimeException | LinkageError e) {
             System.err.println("the training has failed: " + e);
             System.exit(1);
         }

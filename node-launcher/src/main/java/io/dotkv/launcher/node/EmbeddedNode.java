@@ -13,8 +13,9 @@ import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
 /**
- * A node inside the process of another program, for the test kit. It leaves the log, signals, the collection of the
- * heap and the exit to that program, needs no Logback, and reads no {@code DOTKV_} variables. Any thread.
+ * A node inside the process of another program, for the test kit and the training of the class cache. It leaves the
+ * log, signals, the collection of the heap and the exit to that program, needs no Logback, and reads no {@code DOTKV_}
+ * variables. Any thread.
  */
 public final class EmbeddedNode implements AutoCloseable {
     private final Node node;
