@@ -13,8 +13,9 @@ import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
 /**
- * A node inside the process of another program, for the test kit. It leaves the log, signals, the collection of the
- * heap and the exit to that program, needs no Logback, and reads no {@code DOTKV_} variables. Any thread.
+ * A node inside the process of another program, for the test kit and the training of the class cache. It leaves the
+ * log, signals, the collection of the heap and the exit to that program, needs no Logback, and reads no {@code DOTKV_}
+ * variables. Any thread.
  */
 public final class EmbeddedNode implements AutoCloseable {
     private final Node node;
@@ -87,6 +88,16 @@ public final class EmbeddedNode implements AutoCloseable {
     /** Why it cannot go on, after a fatal error. */
     public Optional<Throwable> failure() {
         return node.failure();
+    }
+
+    /** Gives its commands to another home, as at the beginning of a stop, but stays a replica. */
+    public void handOver() {
+        node.handOver();
+    }
+
+    /** Becomes unreachable for the other nodes without a handover, as at a crash. It must still be closed. */
+    public void stopListening() throws InterruptedException {
+        node.stopListening();
     }
 
     /** Stops in order, as at SIGTERM. */
