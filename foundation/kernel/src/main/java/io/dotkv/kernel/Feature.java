@@ -24,6 +24,8 @@ public enum Feature {
 
     /** Replicas promise epochs, so that a partition has one home at a time. */
     HOME_EPOCHS(7),
+    /** A storage can list or count keys one partition after the other. */
+    PARTITION_WALKS(7),
 
     /** A database can be partitioned by slot, or as one piece. */
     PARTITION_RULES(7);

@@ -134,6 +134,11 @@ public final class SimulatedRedis implements AutoCloseable {
         return replicas.cost();
     }
 
+    /** How many cursors the engines have opened so far. */
+    public long cursors() {
+        return replicas.cursors();
+    }
+
     /** How many operations the sessions of a node have given to its client API. */
     public int operations(int node) {
         return operations[node];

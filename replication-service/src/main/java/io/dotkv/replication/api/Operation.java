@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Something that a client can ask. Deadlines are monotonic nanoseconds of this process. The operations on plain keys
@@ -212,7 +213,7 @@ public sealed interface Operation<R>
      * @param range the bounds and the direction
      * @param isOfKeys whether the caller needs only the keys. The scan may then omit the values of long strings, which
      *     need further reads
-     * @param isOfCommand whether a Redis command lists the keys, which it does in the region of their database
+     * @param listing null unless a Redis command lists the keys, which can have another order
      */
     record Scan(
             Bytes prefix,
@@ -224,7 +225,7 @@ public sealed interface Operation<R>
             long deadlineNanos,
             ScanRange range,
             boolean isOfKeys,
-            boolean isOfCommand)
+            @Nullable KeyQuery listing)
             implements Operation<ScanPage>, Coordinated {
         /** A scan whose caller reads the values. */
         public Scan(
@@ -236,7 +237,7 @@ public sealed interface Operation<R>
                 boolean withContent,
                 long deadlineNanos,
                 ScanRange range) {
-            this(prefix, page, pageSize, level, portion, withContent, deadlineNanos, range, false, false);
+            this(prefix, page, pageSize, level, portion, withContent, deadlineNanos, range, false, null);
         }
         /** An ascending scan without bounds. */
         public Scan(

@@ -13,8 +13,16 @@ import java.util.Optional;
  *
  * @param entries in the order of the scan
  * @param next where the next page begins; empty after the last page
+ * @param listed all that the page has if the scan has a {@link KeyQuery}
  */
-public record ScanPage(List<Entry> entries, Optional<PageToken> next) {
+public record ScanPage(List<Entry> entries, Optional<PageToken> next, KeyList listed) {
+    public ScanPage(List<Entry> entries, Optional<PageToken> next) {
+        this(entries, next, KeyList.NONE);
+    }
+
+    public ScanPage(KeyList listed) {
+        this(List.of(), Optional.empty(), listed);
+    }
 
     /**
      * A key that has something.

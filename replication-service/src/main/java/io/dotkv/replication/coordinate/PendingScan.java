@@ -1,16 +1,23 @@
 package io.dotkv.replication.coordinate;
 
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DatabaseKeys;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.types.Content;
 import io.dotkv.kernel.types.DataType;
+import io.dotkv.kernel.types.KeyKinds;
 import io.dotkv.kernel.types.PageLeaves;
 import io.dotkv.kernel.types.PagedString;
 import io.dotkv.kernel.types.StringAssembly;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.KeyList;
+import io.dotkv.replication.api.KeyPlace;
+import io.dotkv.replication.api.KeyQuery;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.Portion;
 import io.dotkv.replication.api.Result;
@@ -29,11 +36,13 @@ import io.dotkv.storage.api.RowPage.KeyedRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** The shell of one {@link ScanCoordination}. */
 public final class PendingScan extends RunningCoordination<ScanEffect> {
@@ -54,6 +63,9 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
     private final Topology topology;
     private final Consistency level;
     private final ScanCoordination coordination;
+    /** Null if the page is in the order of the keys. */
+    private final @Nullable WalkRounds walk;
+
     private final CompletableFuture<Result<ScanPage>> result = new CompletableFuture<>();
     private final List<CompletionStage<Outcome<RowPage>>> calls = new ArrayList<>();
 
@@ -88,16 +100,31 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
                         ? partition -> topology.readersOf(partition, level)
                         : topology.layout()::readersOf,
                 topology.layout());
-        this.coordination = new ScanCoordination(
-                targets,
-                reachable(topology),
-                slow,
-                new ScanCoordination.Wanted(
-                        level,
-                        after,
-                        scan.pageSize(),
-                        port.settings().requests().pageBytes(),
-                        scan.range().order()));
+        this.walk = walkOf(scan, topology);
+        this.coordination = walk != null
+                ? new ScanCoordination(targets, reachable(topology), slow, level, walk)
+                : new ScanCoordination(
+                        targets,
+                        reachable(topology),
+                        slow,
+                        new ScanCoordination.Wanted(
+                                level,
+                                after,
+                                scan.pageSize(),
+                                port.settings().requests().pageBytes(),
+                                scan.range().order()));
+    }
+
+    private static @Nullable WalkRounds walkOf(Operation.Scan scan, Topology topology) {
+        KeyQuery query = scan.listing();
+        boolean canWalk = topology.supports(Feature.PARTITION_WALKS);
+        if (query == null
+                || !(query.from().after().isEmpty() ? canWalk : query.from().isByPartition())) {
+            return null;
+        }
+        ListedPartitions listed =
+                new ListedPartitions(topology.partitioning(), DatabaseKeys.databaseOf(scan.prefix()), query.slots());
+        return new WalkRounds(listed, query, scan.pageSize(), canWalk);
     }
 
     private static boolean[] reachable(Topology topology) {
@@ -169,6 +196,8 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
     protected void carryOut(ScanEffect effect) {
         switch (effect) {
             case ScanEffect.Fetch fetch -> fetch(fetch);
+            case ScanEffect.Answer page
+            when scan.listing() != null -> answer(new Result.Done<>(new ScanPage(keysOf(page))));
             case ScanEffect.Answer(List<KeyedRow> rows, Optional<Key> after) ->
                 complete(new ArrayList<>(rows), after, 0, 0, 0);
             case ScanEffect.Fail(Failure failure) -> {
@@ -191,7 +220,8 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
                 fetch.partitions(),
                 scan.deadlineNanos(),
                 scan.range(),
-                topology.isLocal(scan.level()));
+                topology.isLocal(scan.level()),
+                fetch.mode());
         ReplicaClient replica = topology.all().get(fetch.node());
         CompletionStage<Outcome<RowPage>> call =
                 TracedCalls.call("scan", replica.node(), () -> replica.storage().call(request));
@@ -246,6 +276,21 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
                         case Result.Failed<JoinedRow> failed -> answer(failed.retyped());
                     }
                 });
+    }
+
+    private KeyList keysOf(ScanEffect.Answer page) {
+        long wallMillis = port.clock().wallMillis();
+        List<KeyList.ListedKey> keys = new ArrayList<>(page.rows().size());
+        for (KeyedRow keyed : page.rows()) {
+            Set<Kind> kinds = KeyKinds.of(keyed.key(), keyed.row(), wallMillis);
+            if (!kinds.isEmpty()
+                    || !keyed.row().liveAt(wallMillis).leaves().stream().allMatch(PageLeaves::isHead)) {
+                keys.add(new KeyList.ListedKey(DatabaseKeys.nameOf(keyed.key()), kinds));
+            }
+        }
+        Optional<KeyPlace> next =
+                page.after().map(end -> walk != null ? walk.placeBehind(end) : new KeyPlace(end.bytes(), false));
+        return new KeyList(keys, walk != null ? walk.counted() : 0, next.orElse(null));
     }
 
     private synchronized boolean holdString(long bytes) {

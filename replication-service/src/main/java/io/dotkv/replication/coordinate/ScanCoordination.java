@@ -2,10 +2,8 @@ package io.dotkv.replication.coordinate;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
-import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
-import io.dotkv.kernel.Row;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.route.FailureMessages;
@@ -13,7 +11,6 @@ import io.dotkv.replication.route.ScanTargets;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.RowPage;
-import io.dotkv.storage.api.RowPage.KeyedRow;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -23,20 +20,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.IntStream;
 
 /**
  * One page of a scan of the whole cluster, ascending or descending. Each key is read at the requested level.
  *
- * <p>In a round, every partition is asked for at as many storages as the level requires, one call for each storage, and
- * the pages are joined up to the horizon of {@link ScanMerge}. A round that shows no key with a value is followed by
- * another, a few times; so a page can be empty although more follow. For a storage that fails or is slow another one is
- * asked for the same partitions; what a slow one answers after all is taken too.
+ * <p>{@link ScanRounds} names the partitions of each round. Each is asked for at as many storages as the level
+ * requires, with one call for each storage. For a storage that fails or is slow another one is asked for the same
+ * partitions; what a slow one answers after all is taken too.
  *
  * <p>Each event returns the effects to carry out, in order. One thread at a time.
  */
 final class ScanCoordination {
-    private static final int MAX_ROUNDS = 8;
 
     private final ScanTargets targets;
     private final boolean[] usable;
@@ -44,17 +38,13 @@ final class ScanCoordination {
     private final boolean[] failed;
     private final Consistency level;
     private final int[] required;
-    private final int pageSize;
-    private final long pageBytes;
-    private final Comparator<Key> order;
+    private final ScanRounds rounds;
 
     private final Map<Integer, ScanEffect.Fetch> awaited = new TreeMap<>();
     private final int[] answers;
     private List<Set<PartitionId>> asked = List.of();
-    private Bytes after;
+    private List<PartitionId> partitions = List.of();
     private int fetches;
-    private int round;
-    private ScanMerge merge;
     private String lastFailure = "";
     private boolean finished;
 
@@ -73,30 +63,22 @@ final class ScanCoordination {
      * @param slow by index of the targets, which nodes hung lately, and are asked only when there are no others
      */
     ScanCoordination(ScanTargets targets, boolean[] usable, boolean[] slow, Wanted wanted) {
+        this(targets, usable, slow, wanted.level(), new MergedRounds(targets.partitioning(), wanted));
+    }
+
+    ScanCoordination(ScanTargets targets, boolean[] usable, boolean[] slow, Consistency level, ScanRounds rounds) {
         this.targets = targets;
         this.usable = usable.clone();
         this.slow = slow.clone();
         this.failed = new boolean[usable.length];
-        this.level = wanted.level();
+        this.level = level;
         this.required = new int[targets.layout().partitions()];
-        Arrays.setAll(
-                required, number -> level.required(targets.readersOf(number).size()));
-        this.after = wanted.after();
-        this.pageSize = wanted.pageSize();
-        this.pageBytes = wanted.pageBytes();
-        this.order = wanted.order();
-        this.merge = new ScanMerge(targets.partitioning(), order);
+        this.rounds = rounds;
         this.answers = new int[targets.layout().partitions()];
     }
 
     /** The request has come in. */
     List<ScanEffect> start() {
-        for (int number = 0; number < required.length; number++) {
-            int replicas = targets.readersOf(number).size();
-            if (required[number] > replicas) {
-                return fail(FailureMessages.scanLevelImpossible(level, replicas));
-            }
-        }
         return beginRound();
     }
 
@@ -108,7 +90,7 @@ final class ScanCoordination {
         }
         return switch (outcome) {
             case Outcome.Done<RowPage>(RowPage page)
-            when page.last() || !page.rows().isEmpty() -> took(fetch, page);
+            when page.last() || !page.rows().isEmpty() || !page.tallies().isEmpty() -> took(fetch, page);
             case Outcome.Done<RowPage> stuck -> without(fetch.node(), "its page has no rows and is not the last");
             case Outcome.Refused<RowPage>(Refusal refusal) ->
                 refusal.reason() == Refusal.Reason.EXPIRED ? expired() : without(fetch.node(), refusal.detail());
@@ -151,12 +133,18 @@ final class ScanCoordination {
     }
 
     private List<ScanEffect> beginRound() {
-        round++;
-        merge = new ScanMerge(targets.partitioning(), order);
+        partitions = rounds.begin();
+        for (PartitionId partition : partitions) {
+            int replicas = targets.readersOf(partition.number()).size();
+            required[partition.number()] = level.required(replicas);
+            if (required[partition.number()] > replicas) {
+                return fail(FailureMessages.scanLevelImpossible(level, replicas));
+            }
+        }
         asked = targets.emptyShares();
         awaited.clear();
         Arrays.fill(answers, 0);
-        return ask();
+        return partitions.isEmpty() ? endRound() : ask();
     }
 
     /**
@@ -165,7 +153,7 @@ final class ScanCoordination {
      */
     private List<ScanEffect> ask() {
         int[] lacking = new int[answers.length];
-        Arrays.setAll(lacking, number -> required[number] - answers[number]);
+        partitions.forEach(partition -> lacking[partition.number()] = lackingIn(partition));
         expect(lacking, false);
         boolean[] quick = new boolean[usable.length];
         for (int node = 0; node < usable.length; node++) {
@@ -174,7 +162,7 @@ final class ScanCoordination {
         List<Set<PartitionId>> shares = targets.share(lacking, quick, asked);
         List<Set<PartitionId>> ofSlow = targets.share(lacking, usable, asked);
         expect(lacking, true);
-        if (Arrays.stream(lacking).anyMatch(count -> count > 0)) {
+        if (partitions.stream().anyMatch(partition -> lacking[partition.number()] > 0)) {
             return fail(FailureMessages.scanTooFew(
                     targets, usable, level, Arrays.stream(required).max().orElseThrow(), lastFailure));
         }
@@ -182,7 +170,7 @@ final class ScanCoordination {
         for (int node = 0; node < usable.length; node++) {
             shares.get(node).addAll(ofSlow.get(node));
             if (!shares.get(node).isEmpty()) {
-                ScanEffect.Fetch fetch = new ScanEffect.Fetch(++fetches, node, shares.get(node), after, pageSize);
+                ScanEffect.Fetch fetch = rounds.fetch(++fetches, node, shares.get(node));
                 awaited.put(fetch.number(), fetch);
                 effects.add(fetch);
             }
@@ -201,11 +189,9 @@ final class ScanCoordination {
 
     private List<ScanEffect> took(ScanEffect.Fetch fetch, RowPage page) {
         slow[fetch.node()] = false;
-        merge.add(page);
+        rounds.add(fetch, page);
         fetch.partitions().forEach(partition -> answers[partition.number()]++);
-        return IntStream.range(0, answers.length).allMatch(number -> answers[number] >= required[number])
-                ? endRound()
-                : List.of();
+        return partitions.stream().allMatch(partition -> lackingIn(partition) <= 0) ? endRound() : List.of();
     }
 
     private List<ScanEffect> without(int node, String failure) {
@@ -216,28 +202,13 @@ final class ScanCoordination {
     }
 
     private List<ScanEffect> endRound() {
-        List<KeyedRow> found = new ArrayList<>();
-        Key end = merge.horizon();
-        int keys = 0;
-        long bytes = 0;
-        for (Key key : merge.keys()) {
-            if (keys == pageSize || bytes > pageBytes) {
-                end = new Key(after);
-                break;
-            }
-            Row row = merge.row(key);
-            if (!row.leaves().isEmpty()) {
-                found.add(new KeyedRow(key, row));
-            }
-            keys++;
-            bytes += key.bytes().length() + Leaf.sizeBytes(row.leaves());
-            after = key.bytes();
-        }
-        if (found.isEmpty() && end != null && round < MAX_ROUNDS) {
-            return beginRound();
-        }
-        finished = true;
-        return List.of(new ScanEffect.Answer(found, Optional.ofNullable(end)));
+        Optional<ScanEffect.Answer> answer = rounds.end();
+        finished = answer.isPresent();
+        return answer.isPresent() ? List.of(answer.get()) : beginRound();
+    }
+
+    private int lackingIn(PartitionId partition) {
+        return required[partition.number()] - answers[partition.number()];
     }
 
     private List<ScanEffect> fail(Failure failure) {

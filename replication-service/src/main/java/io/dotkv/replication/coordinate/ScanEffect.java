@@ -6,6 +6,7 @@ import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.route.ScanTargets;
 import io.dotkv.storage.api.RowPage.KeyedRow;
+import io.dotkv.storage.api.ScanMode;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -15,8 +16,12 @@ sealed interface ScanEffect {
     /**
      * Ask a storage for its rows after a key, of these partitions, and report the answer under the number of the fetch.
      */
-    record Fetch(int number, int node, Set<PartitionId> partitions, Bytes after, int limit)
-            implements ScanEffect, RunningCoordination.Call {}
+    record Fetch(int number, int node, Set<PartitionId> partitions, Bytes after, int limit, ScanMode mode)
+            implements ScanEffect, RunningCoordination.Call {
+        Fetch(int number, int node, Set<PartitionId> partitions, Bytes after, int limit) {
+            this(number, node, partitions, after, limit, ScanMode.MERGE);
+        }
+    }
 
     /**
      * Answer.

@@ -18,6 +18,7 @@ import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Evictions;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.KeyContent;
+import io.dotkv.replication.api.KeyQuery;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.PlainValues;
 import io.dotkv.replication.api.PullPrompt;
@@ -328,11 +329,12 @@ public final class LocalReplication implements Replication, AutoCloseable {
 
     @Override
     public CompletionStage<Result<ScanPage>> scan(Operation.Scan scan) {
-        RequestPorts port = scan.isOfCommand() ? router.portsOf(DatabaseKeys.databaseOf(scan.prefix()), scans) : scans;
+        KeyQuery listing = scan.listing();
+        RequestPorts port = listing != null ? router.portsOf(DatabaseKeys.databaseOf(scan.prefix()), scans) : scans;
         return intake.serve(scan, port, current -> {
             Bytes after = scan.page().isPresent()
                     ? current.tokens().page(scan.page().get(), scan.prefix(), scan.range())
-                    : Bytes.EMPTY;
+                    : listing != null ? listing.from().after() : Bytes.EMPTY;
             return newest -> new PendingScan(
                             scan, after, newest, port, read -> new StringRead(read, requests, this::unusedRow).start())
                     .start();

@@ -4,7 +4,7 @@ import io.dotkv.cluster.api.layout.Layout;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.Partitioning;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
@@ -39,6 +39,9 @@ public record ScanTargets(List<NodeId> nodes, Function<PartitionId, List<NodeId>
     public List<Set<PartitionId>> share(int[] lacking, boolean[] eligible, List<Set<PartitionId>> asked) {
         List<Set<PartitionId>> shares = emptyShares();
         for (int number = 0; number < layout.partitions(); number++) {
+            if (lacking[number] <= 0) {
+                continue;
+            }
             PartitionId partition = new PartitionId(number);
             List<NodeId> replicas = readersOf(number);
             for (int node = 0; node < nodes.size() && lacking[number] > 0; node++) {
@@ -55,7 +58,7 @@ public record ScanTargets(List<NodeId> nodes, Function<PartitionId, List<NodeId>
 
     /** For each node, no partition. */
     public List<Set<PartitionId>> emptyShares() {
-        return Stream.<Set<PartitionId>>generate(HashSet::new)
+        return Stream.<Set<PartitionId>>generate(LinkedHashSet::new)
                 .limit(nodes.size())
                 .toList();
     }

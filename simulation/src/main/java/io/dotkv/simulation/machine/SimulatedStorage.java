@@ -94,7 +94,8 @@ final class SimulatedStorage implements Storage {
                                 it.partitions(),
                                 there,
                                 it.range(),
-                                it.isLocal()));
+                                it.isLocal(),
+                                it.mode()));
             case Requests.Digest it ->
                 send(
                         "digest",

@@ -150,6 +150,7 @@ public final class Requests {
      * @param partitions the partitions to read; empty for all that the storage holds
      * @param range the bounds, and the direction in which keys follow {@code after}
      * @param isLocal whether a replica may answer even if it votes only in its own region
+     * @param mode can ask for another order
      */
     public record Scan(
             long placement,
@@ -159,7 +160,8 @@ public final class Requests {
             Set<PartitionId> partitions,
             long deadlineNanos,
             ScanRange range,
-            boolean isLocal)
+            boolean isLocal,
+            ScanMode mode)
             implements StorageCall.Timed<RowPage> {
         /** A scan that needs replicas which vote in all quorums, not only in those of their region. */
         public Scan(
@@ -170,7 +172,7 @@ public final class Requests {
                 Set<PartitionId> partitions,
                 long deadlineNanos,
                 ScanRange range) {
-            this(placement, after, prefix, limit, partitions, deadlineNanos, range, false);
+            this(placement, after, prefix, limit, partitions, deadlineNanos, range, false, ScanMode.MERGE);
         }
 
         /** An ascending scan without bounds. */

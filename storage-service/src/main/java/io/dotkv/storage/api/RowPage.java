@@ -14,8 +14,14 @@ import java.util.Map;
  * @param last whether there are no further keys
  * @param covered for each partition that was scanned, the context of every key that is not among its rows: absent is
  *     not unknown
+ * @param tallies in place of the rows, for {@link ScanMode#COUNT}
  */
-public record RowPage(List<KeyedRow> rows, boolean last, Map<PartitionId, DotSet> covered) {
+public record RowPage(
+        List<KeyedRow> rows, boolean last, Map<PartitionId, DotSet> covered, Map<PartitionId, RowTally> tallies) {
+    public RowPage(List<KeyedRow> rows, boolean last, Map<PartitionId, DotSet> covered) {
+        this(rows, last, covered, Map.of());
+    }
+
     public RowPage {
         rows = List.copyOf(rows);
     }

@@ -120,7 +120,7 @@ public final class RemoteStorage implements Storage {
                         it,
                         StorageServiceStub::scan,
                         StorageRequestCodec.encode(it),
-                        response -> StorageAnswerCodec.decode(response.getPage(), it.range()));
+                        response -> StorageAnswerCodec.decode(response.getPage(), it.range(), it.mode()));
             case Requests.Clocks it ->
                 reading(it, StorageServiceStub::getClocks, PullCodec.encode(it), PullCodec::decode);
             case Requests.Absorb it ->

@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,7 +75,7 @@ final class ScanBookmarks {
 
     /**
      * Removes the bookmark of the nearest earlier page of the same scan, or of the same first page, and returns its
-     * gaps.
+     * gaps, which the caller may change.
      */
     synchronized Map<PartitionId, Gap> take(Requests.Scan request) {
         Comparator<Bookmark> order = Comparator.comparing(each -> each.request.after(), request.range()::compare);
@@ -89,7 +90,7 @@ final class ScanBookmarks {
                 nearest = index;
             }
         }
-        return nearest < 0 ? Map.of() : remove(nearest).gaps;
+        return nearest < 0 ? new TreeMap<>() : remove(nearest).gaps;
     }
 
     /** Remembers the gaps at the end of the page of a request. */

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * page. A partition that has given more than its share reads as much again, so that one with all keys needs few seeks.
  * One cursor is open at a time. One thread at a time.
  */
-final class Scanner {
+final class Scanner implements PageSource {
     /** A page has no more bytes than this, but for its first row: two values of the usual largest size. */
     static final int PAGE_BYTES = (2 << 20) + (64 << 10);
 
@@ -58,7 +58,8 @@ final class Scanner {
     }
 
     /** The first rows behind the given key whose keys begin with the prefix. Called once. */
-    RowPage page(List<ShardSnapshot> snapshots) throws DamagedRowException {
+    @Override
+    public RowPage page(List<ShardSnapshot> snapshots) throws DamagedRowException {
         Map<PartitionId, DotSet> covered = new TreeMap<>();
         List<Source> sources = new ArrayList<>();
         for (ShardSnapshot frozen : snapshots) {

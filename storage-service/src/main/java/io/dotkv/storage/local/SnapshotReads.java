@@ -13,6 +13,7 @@ import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.RowPage;
+import io.dotkv.storage.api.ScanMode;
 import io.dotkv.storage.api.Vote;
 import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.api.engine.Engine;
@@ -31,6 +32,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -99,7 +101,9 @@ final class SnapshotReads {
         CompletableFuture<Outcome<RowPage>> answer = new CompletableFuture<>();
         Span span = Span.current();
         List<Replica> wanted = wanted(state, request);
-        Scanner scanner = new Scanner(request, wanted, bookmarks);
+        PageSource scanner = request.mode() == ScanMode.MERGE
+                ? new Scanner(request, wanted, bookmarks)
+                : new PartitionWalk(request, wanted, bookmarks, clock.wallMillis());
         Function<List<ShardSnapshot>, CompletionStage<Outcome<RowPage>>> page = frozen -> {
             try (var _ = span.enter()) {
                 return readers.answer(() -> answer.isCancelled()
@@ -158,13 +162,14 @@ final class SnapshotReads {
     private static List<Replica> wanted(StorageState state, Requests.Scan request) {
         return request.partitions().isEmpty()
                 ? state.held()
-                : state.held().stream()
-                        .filter(replica -> request.partitions().contains(replica.partition()))
+                : request.partitions().stream()
+                        .sorted()
+                        .map(partition -> Objects.requireNonNull(state.replicaOf(partition)))
                         .toList();
     }
 
     private Outcome<RowPage> page(
-            StorageState state, List<ShardSnapshot> frozen, Requests.Scan request, Scanner scanner) {
+            StorageState state, List<ShardSnapshot> frozen, Requests.Scan request, PageSource scanner) {
         if (clock.monotonicNanos() - request.deadlineNanos() > 0) {
             return Outcome.refused(state.expired());
         }

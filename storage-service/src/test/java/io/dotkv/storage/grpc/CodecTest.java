@@ -31,6 +31,7 @@ import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.RowPage;
+import io.dotkv.storage.api.ScanMode;
 import io.dotkv.storage.api.ScanRange;
 import io.dotkv.storage.grpc.codec.PullCodec;
 import io.dotkv.storage.grpc.codec.StorageAnswerCodec;
@@ -124,7 +125,7 @@ class CodecTest {
             new Kind<RowPage, io.dotkv.proto.storage.v1.Page>(
                     Messages::page,
                     StorageAnswerCodec::encode,
-                    (message, page) -> StorageAnswerCodec.decode(message, ScanRange.ALL),
+                    (message, page) -> StorageAnswerCodec.decode(message, ScanRange.ALL, ScanMode.MERGE),
                     io.dotkv.proto.storage.v1.Page.parser()));
 
     @Test

@@ -34,6 +34,8 @@ import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.ReleasedPartition;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.RowPage;
+import io.dotkv.storage.api.RowTally;
+import io.dotkv.storage.api.ScanMode;
 import io.dotkv.storage.api.ScanRange;
 import io.dotkv.storage.grpc.packed.PackedFrame;
 import io.dotkv.storage.grpc.packed.PackedRecord;
@@ -161,7 +163,9 @@ public final class Messages {
                 1 + random.nextInt(10_000),
                 Set.copyOf(partitions(random)),
                 random.nextLong(),
-                new ScanRange(Samples.bytes(random, 5), Samples.bytes(random, 5), random.nextInt(2) == 0));
+                new ScanRange(Samples.bytes(random, 5), Samples.bytes(random, 5), random.nextInt(2) == 0),
+                random.nextInt(2) == 0,
+                ScanMode.values()[random.nextInt(ScanMode.values().length)]);
     }
 
     static Assignment mandate(RandomSource random) {
@@ -298,7 +302,13 @@ public final class Messages {
         for (PartitionId partition : partitions(random)) {
             covered.put(partition, Samples.dotSet(random));
         }
-        return new RowPage(rows, random.nextInt(2) == 0, covered);
+        Map<PartitionId, RowTally> tallies = new TreeMap<>();
+        covered.keySet()
+                .forEach(partition -> tallies.put(
+                        partition,
+                        new RowTally(
+                                random.nextInt(10_000), random.nextLong(), Key.of("last"), random.nextInt(2) == 0)));
+        return new RowPage(rows, random.nextInt(2) == 0, covered, tallies);
     }
 
     private static List<PartitionId> partitions(RandomSource random) {

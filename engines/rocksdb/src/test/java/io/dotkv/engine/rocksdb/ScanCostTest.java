@@ -28,6 +28,8 @@ import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Partitioning;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.RowPage;
+import io.dotkv.storage.api.RowTally;
+import io.dotkv.storage.api.ScanMode;
 import io.dotkv.storage.api.ScanRange;
 import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.Engine;
@@ -251,6 +253,47 @@ class ScanCostTest {
 
         assertThat(seeksOfFirstPage("0", 200)).isLessThanOrEqualTo(PARTITIONS + 10);
         assertThat(scan("0", 200, true)).isEqualTo(300);
+    }
+
+    private RowPage walk(ScanMode mode, String prefix, int limit) {
+        work.reset();
+        return done(storage.call(new Requests.Scan(
+                0, Bytes.EMPTY, Bytes.utf8(prefix), limit, Set.of(), deadlineNanos(), ScanRange.ALL, false, mode)));
+    }
+
+    @Test
+    void aWalkSeeksOnlyWhereItsRowsAreAndGivesNoValues() {
+        write("k", 5_000, 10);
+
+        RowPage page = walk(ScanMode.WALK, "k", 5);
+
+        assertThat(work.getSeekOnMemtableCount()).isOne();
+        assertThat(page.rows())
+                .hasSize(5)
+                .allMatch(row -> Leaf.sizeBytes(row.row().leaves()) == 0);
+    }
+
+    @Test
+    void aRepeatedWalkSkipsEmptyPartitions() {
+        write("k", 3, 10);
+        walk(ScanMode.WALK, "k", 10);
+
+        assertThat(walk(ScanMode.WALK, "k", 10).rows()).hasSize(3);
+        assertThat(work.getSeekOnMemtableCount()).isBetween(1L, 3L);
+    }
+
+    @Test
+    void aTallyDiffersIfARowWasWrittenByAnotherEvent() {
+        List<RowTally> tallies = new ArrayList<>();
+        for (int counter = 1; counter <= 2; counter++) {
+            Leaf leaf = new Leaf(new Dot(new Actor(2, 1), counter), Bytes.EMPTY, HybridTime.ofMillis(1), Bytes.EMPTY);
+            Engine.Batch batch = new Engine.Batch();
+            batch.put(rowAt(0), Encoding.encodeRow(new Row(List.of(leaf), DotSet.EMPTY)));
+            engine.write(batch, false);
+            tallies.addAll(walk(ScanMode.COUNT, "0", 10).tallies().values());
+        }
+
+        assertThat(tallies).doesNotHaveDuplicates().extracting(RowTally::keys).containsExactly(1, 1);
     }
 
     private long tombstonesSkippedBy(String prefix) {

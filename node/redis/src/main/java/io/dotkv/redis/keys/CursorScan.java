@@ -10,6 +10,7 @@ import io.dotkv.commands.Glob;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.key.KeyVerbs;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.redis.Request;
@@ -17,6 +18,8 @@ import io.dotkv.redis.cluster.SlotSet;
 import io.dotkv.redis.keys.KeyListing.KeyPage;
 import io.dotkv.redis.session.CommandTable;
 import io.dotkv.redis.session.Session;
+import io.dotkv.replication.api.KeyList.ListedKey;
+import io.dotkv.replication.api.KeyPlace;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Iterator;
@@ -25,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -36,6 +40,9 @@ import java.util.function.Predicate;
  * same cursor without keys if the search has to go on. If the key was deleted, the scan begins again. So keys can be
  * listed twice, but none is missed.
  *
+ * <p>A scan keeps its {@linkplain KeyPlace order}. The two orders have different hashes of a key. Nodes ask for a scan
+ * by partition under the negated cursor, so a node of 1.2.0 is never told a key behind which it would miss others.
+ *
  * <p>A scan of the shard port keeps the slots with which it has begun. They are part of its bookmarks, and of the hash.
  * A node without the bookmark goes on with all slots, from the start unless another node tells the key.
  */
@@ -43,6 +50,8 @@ final class CursorScan {
 
     private static final long BOOKMARK_BYTES = 4 << 20;
     private static final int SEARCHED_PAGES = 20;
+    /** Changes the hash for a scan by partition. */
+    private static final long BY_PARTITION = 0x15_5555_5555_5555L;
 
     /** A reserved cursor, under which the node remembers the key at which the latest scan of a prefix has stopped. */
     private static final long LAST_STOP = 0;
@@ -53,20 +62,20 @@ final class CursorScan {
         SEARCHING_ALL
     }
 
-    private record Bookmark(State state, Bytes after, SlotSet slots) {
-        Bookmark(State state, Bytes after) {
-            this(state, after, SlotSet.ALL);
+    private record Bookmark(State state, KeyPlace place, SlotSet slots) {
+        Bookmark(State state, KeyPlace place) {
+            this(state, place, SlotSet.ALL);
         }
     }
 
-    private record Asked(KeyListing listing, long cursor, int count, Predicate<KeyListing.Listed> filter) {}
+    private record Asked(KeyListing listing, long cursor, int count, Predicate<ListedKey> filter) {}
 
     private final Cache<Cursor, Bookmark> bookmarks = CacheBuilder.newBuilder()
             .concurrencyLevel(1)
             .maximumWeight(BOOKMARK_BYTES)
             .weigher((Cursor cursor, Bookmark bookmark) -> 256
                     + cursor.prefix().length()
-                    + bookmark.after().length()
+                    + bookmark.place().after().length()
                     + (bookmark.slots().isAll() ? 0 : SlotSet.BYTES))
             .build();
 
@@ -77,11 +86,11 @@ final class CursorScan {
     }
 
     void addTo(CommandTable table) {
-        peers.answerWith(cursor -> found(cursor).map(Bookmark::after));
+        peers.answerWith(this::tell);
         table.add(KeyspaceCommands.reading("scan", -2, (session, request) -> {
             Asked asked = read(session, request);
             SlotSet slots = session.share().scan();
-            return asked.cursor() == 0 ? list(asked, Bytes.EMPTY, slots) : resume(asked);
+            return asked.cursor() == 0 ? list(asked, KeyPlace.START, slots) : resume(asked);
         }));
     }
 
@@ -108,7 +117,7 @@ final class CursorScan {
                 filter(pattern, kinds));
     }
 
-    private static Predicate<KeyListing.Listed> filter(Bytes pattern, Set<Kind> kinds) {
+    private static Predicate<ListedKey> filter(Bytes pattern, Set<Kind> kinds) {
         return each -> !Collections.disjoint(kinds, each.kinds()) && Glob.matches(pattern, each.key());
     }
 
@@ -125,11 +134,34 @@ final class CursorScan {
         return Optional.ofNullable(bookmarks.getIfPresent(cursor)).filter(bookmark -> bookmark.state() == State.FOUND);
     }
 
+    private Optional<Bytes> tell(Cursor asked) {
+        boolean isByPartition = asked.number() < 0;
+        return found(new Cursor(asked.database(), asked.prefix(), isByPartition ? -asked.number() : asked.number()))
+                .map(Bookmark::place)
+                .filter(place -> place.isByPartition() == isByPartition)
+                .map(place -> DatabaseKeys.nameOf(place.after()));
+    }
+
+    /** Asks for both orders at once, so that a node which hangs delays neither. */
+    private CompletionStage<Optional<KeyPlace>> askPeers(Asked asked) {
+        CompletionStage<Optional<KeyPlace>> byKey = askPeers(asked, false);
+        CompletionStage<Optional<KeyPlace>> byPartition = askPeers(asked, true);
+        return byKey.applyToEither(byPartition, Function.identity())
+                .thenCompose(first -> first.isPresent()
+                        ? CompletableFuture.completedFuture(first)
+                        : byKey.thenCombine(byPartition, (one, other) -> one.or(() -> other)));
+    }
+
+    private CompletionStage<Optional<KeyPlace>> askPeers(Asked asked, boolean isByPartition) {
+        return peers.find(cursor(asked, isByPartition ? -asked.cursor() : asked.cursor()))
+                .thenApply(told -> told.map(key -> asked.listing().behind(key, isByPartition)));
+    }
+
     private CompletionStage<Reply> resume(Asked asked) {
         Cursor cursor = cursor(asked, asked.cursor());
         return found(cursor)
-                .map(at -> list(asked, at.after(), at.slots()))
-                .orElseGet(() -> peers.find(cursor)
+                .map(at -> list(asked, at.place(), at.slots()))
+                .orElseGet(() -> askPeers(asked)
                         .thenComposeAsync(
                                 told -> told.isPresent() ? list(asked, told.get(), SlotSet.ALL) : search(asked),
                                 asked.listing().session().scheduler()::execute));
@@ -140,41 +172,44 @@ final class CursorScan {
         Bookmark stop = bookmarks.getIfPresent(cursor(asked, LAST_STOP));
         return resume(
                 asked,
-                known != null ? known : stop != null ? stop : new Bookmark(State.SEARCHING_ALL, Bytes.EMPTY),
+                known != null ? known : stop != null ? stop : new Bookmark(State.SEARCHING_ALL, KeyPlace.START),
                 SEARCHED_PAGES);
     }
 
     private CompletionStage<Reply> resume(Asked asked, Bookmark at, int pagesLeft) {
         if (at.state() == State.FOUND) {
-            return list(asked, at.after(), at.slots());
+            return list(asked, at.place(), at.slots());
         } else if (pagesLeft == 0) {
             bookmarks.put(cursor(asked, asked.cursor()), at);
             return CompletableFuture.completedFuture(reply(asked.cursor(), List.of()));
         }
         return asked.listing()
-                .page(at.after(), KeyListing.MAX_PAGE_KEYS)
+                .page(at.place(), KeyListing.MAX_PAGE_KEYS)
                 .thenCompose(page -> resume(asked, searched(asked, at, page), pagesLeft - 1));
     }
 
     private static Bookmark searched(Asked asked, Bookmark at, KeyPage page) {
-        for (KeyListing.Listed each : page.keys()) {
-            if (numberOf(each.key()) == asked.cursor()) {
-                return new Bookmark(State.FOUND, each.key());
+        for (ListedKey each : page.keys()) {
+            boolean isByPartition = numberOf(each.key(), true) == asked.cursor();
+            if (isByPartition || numberOf(each.key(), false) == asked.cursor()) {
+                return new Bookmark(State.FOUND, asked.listing().behind(each.key(), isByPartition));
             }
         }
-        return page.isLast()
-                ? new Bookmark(at.state() == State.SEARCHING_REST ? State.SEARCHING_ALL : State.FOUND, Bytes.EMPTY)
-                : new Bookmark(at.state(), page.keys().getLast().key());
+        KeyPlace next = page.next();
+        return next == null
+                ? new Bookmark(at.state() == State.SEARCHING_REST ? State.SEARCHING_ALL : State.FOUND, KeyPlace.START)
+                : new Bookmark(at.state(), next);
     }
 
-    private CompletionStage<Reply> list(Asked asked, Bytes after, SlotSet slots) {
-        return asked.listing().withSlots(slots).page(after, asked.count()).thenApply(page -> {
+    private CompletionStage<Reply> list(Asked asked, KeyPlace place, SlotSet slots) {
+        return asked.listing().withSlots(slots).page(place, asked.count()).thenApply(page -> {
             long next = 0;
-            if (!page.isLast()) {
-                Bytes last = page.keys().getLast().key();
-                next = numberOf(slots.isAll() ? last : last.concat(Bytes.wrap(slots.toBytes())));
-                bookmarks.put(cursor(asked, next), new Bookmark(State.FOUND, last, slots));
-                bookmarks.put(cursor(asked, LAST_STOP), new Bookmark(State.SEARCHING_REST, last));
+            KeyPlace end = page.next();
+            if (end != null) {
+                Bytes last = DatabaseKeys.nameOf(end.after());
+                next = numberOf(slots.isAll() ? last : last.concat(Bytes.wrap(slots.toBytes())), end.isByPartition());
+                bookmarks.put(cursor(asked, next), new Bookmark(State.FOUND, end, slots));
+                bookmarks.put(cursor(asked, LAST_STOP), new Bookmark(State.SEARCHING_REST, end));
             }
             return reply(next, page.matching(asked.filter()));
         });
@@ -184,8 +219,8 @@ final class CursorScan {
         return new Cursor(asked.listing().database(), asked.listing().prefix(), number);
     }
 
-    private static long numberOf(Bytes key) {
-        return Math.max(1, Element.hashOf(key) >>> 10);
+    private static long numberOf(Bytes key, boolean isByPartition) {
+        return Math.max(1, (Element.hashOf(key) >>> 10) ^ (isByPartition ? BY_PARTITION : 0));
     }
 
     private static Reply reply(long cursor, List<Bytes> keys) {

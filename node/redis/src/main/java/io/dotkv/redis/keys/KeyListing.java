@@ -5,19 +5,18 @@ import io.dotkv.commands.verbs.MemoryValue;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.collections.Kind;
-import io.dotkv.kernel.collections.Range;
 import io.dotkv.kernel.ports.Clock;
-import io.dotkv.kernel.types.DataType;
-import io.dotkv.kernel.types.ElementLeaves;
 import io.dotkv.redis.cluster.SlotSet;
 import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.database.KeyNames;
 import io.dotkv.redis.database.Requester;
 import io.dotkv.redis.session.Session;
+import io.dotkv.replication.api.KeyList;
+import io.dotkv.replication.api.KeyList.ListedKey;
+import io.dotkv.replication.api.KeyPlace;
+import io.dotkv.replication.api.KeyQuery;
 import io.dotkv.replication.api.Operation;
-import io.dotkv.replication.api.PageToken;
 import io.dotkv.replication.api.Portion;
-import io.dotkv.replication.api.ScanPage;
 import io.dotkv.replication.api.StrictOperation;
 import io.dotkv.storage.api.ScanRange;
 import io.dotkv.storage.api.strict.Group;
@@ -25,26 +24,32 @@ import io.dotkv.storage.api.strict.KeySpace;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.EnumSet;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of a database that begin with a prefix, in an order that is the same on every node: by their bytes in an
- * available database, and by their groups in the strict one. A <i>group</i> is all keys with the same hash tag, or one
- * key without a tag.
+ * The keys of a database that begin with a prefix, in an order that is the same on every node: that of a
+ * {@link KeyPlace} in an available database, and by their groups in the strict one. A <i>group</i> is all keys with the
+ * same hash tag, or one key without a tag.
  *
  * @param slots the keys of other slots are listed like those that Redis commands cannot see
  */
 record KeyListing(Session session, int database, Bytes prefix, SlotSet slots) {
 
     static final int MAX_PAGE_KEYS = 1_000;
+
+    private static final int COUNTED_PAGE_KEYS = 5_000;
 
     /** Patterns are limited, because the time to match can grow with the key's length times the pattern's. */
     private static final int MAX_PATTERN_BYTES = 1_024;
@@ -53,19 +58,21 @@ record KeyListing(Session session, int database, Bytes prefix, SlotSet slots) {
     private static final long MAX_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     /**
-     * @param kinds the Redis types of the key; empty if Redis commands cannot see the key, because its name is not
-     *     valid for them, as a name that is too long, or because it holds no data of a Redis type
+     * @param keys at least one, unless it is the last page or has counted some
+     * @param counted the further keys of the page, which only a count leaves unnamed
+     * @param next null for the last page
      */
-    record Listed(Bytes key, Set<Kind> kinds) {}
+    record KeyPage(
+            List<ListedKey> keys, long counted, @Nullable KeyPlace next) {
+        boolean isLast() {
+            return next == null;
+        }
 
-    /** @param keys at least one, unless it is the last page */
-    record KeyPage(List<Listed> keys, boolean isLast) {
-
-        List<Bytes> matching(Predicate<Listed> filter) {
+        List<Bytes> matching(Predicate<ListedKey> filter) {
             return keys.stream()
                     .filter(each -> !each.kinds().isEmpty())
                     .filter(filter)
-                    .map(Listed::key)
+                    .map(ListedKey::key)
                     .toList();
         }
 
@@ -99,48 +106,74 @@ record KeyListing(Session session, int database, Bytes prefix, SlotSet slots) {
 
     /** Passes all pages to the reader, one after the other. */
     CompletionStage<Void> forEach(Function<KeyPage, CompletionStage<?>> reader) {
-        return readWhile(page -> reader.apply(page).thenApply(_ -> true));
+        return readWhile(false, page -> reader.apply(page).thenApply(_ -> true));
     }
 
-    private CompletionStage<Void> readWhile(Function<KeyPage, CompletionStage<Boolean>> reader) {
+    /** The first page names its keys, so that a small database takes one round trip even if its replicas differ. */
+    CompletionStage<Long> count(Runnable eachPage) {
+        AtomicLong keys = new AtomicLong();
+        return readWhile(true, page -> {
+                    eachPage.run();
+                    keys.addAndGet(page.counted() + page.names().size());
+                    return CompletableFuture.completedFuture(true);
+                })
+                .thenApply(_ -> keys.get());
+    }
+
+    private CompletionStage<Void> readWhile(boolean mayCount, Function<KeyPage, CompletionStage<Boolean>> reader) {
         Clock clock = session.databases().clock();
         long startNanos = clock.monotonicNanos();
-        Bytes[] after = {Bytes.EMPTY};
-        return Requester.repeat(() -> page(after[0], MAX_PAGE_KEYS).thenCompose(page -> {
+        KeyPlace[] at = {KeyPlace.START};
+        Supplier<Reading> next = () -> mayCount && !at[0].equals(KeyPlace.START)
+                ? new Reading(this, at[0], COUNTED_PAGE_KEYS, true)
+                : new Reading(this, at[0], MAX_PAGE_KEYS, false);
+        return Requester.repeat(() -> read(next.get()).thenCompose(page -> {
             CommandException.unless(
                     clock.monotonicNanos() - startNanos < MAX_NANOS,
                     "ERR there are too many keys for one command: use SCAN");
-            after[0] = page.isLast() ? Bytes.EMPTY : page.keys().getLast().key();
+            at[0] = Objects.requireNonNullElse(page.next(), KeyPlace.START);
             return reader.apply(page).thenApply(goesOn -> goesOn && !page.isLast());
         }));
     }
 
     /**
      * Reads a page of about {@code count} keys. The strict database lists whole groups, and continues after the group
-     * of {@code after}.
-     *
-     * @param after the last key of an earlier page; empty for the first
+     * of the place.
      */
-    CompletionStage<KeyPage> page(Bytes after, int count) {
-        Reading reading = new Reading(this, after, count);
+    CompletionStage<KeyPage> page(KeyPlace from, int count) {
+        return read(new Reading(this, from, count, false));
+    }
+
+    /** The place behind a name. */
+    KeyPlace behind(Bytes name, boolean isByPartition) {
+        return new KeyPlace(DatabaseKeys.stored(database, name), isByPartition);
+    }
+
+    private CompletionStage<KeyPage> read(Reading reading) {
         return Requester.repeat(() -> {
                     CommandException.unless(!session.isClosed(), "ERR the client has gone");
                     session.databases().requireOpen(session.caller(), database);
-                    return (session.caller().isStrict(database) ? reading.strict() : reading.ordinary(database))
-                            .thenApply(_ -> reading.keys.isEmpty() && !reading.token.isEmpty());
+                    return (session.caller().isStrict(database) ? reading.strict() : reading.ordinary())
+                            .thenApply(_ -> reading.keys.isEmpty() && reading.counted == 0 && !reading.isLast);
                 })
                 .thenApply(_ -> new KeyPage(
-                        reading.keys.stream().map(this::hiddenIfForeign).toList(), reading.token.isEmpty()));
+                        slots.isAll()
+                                ? reading.keys
+                                : reading.keys.stream()
+                                        .map(this::hiddenIfForeign)
+                                        .toList(),
+                        reading.counted,
+                        reading.isLast ? null : reading.at));
     }
 
-    private Listed hiddenIfForeign(Listed listed) {
-        return slots.hasKey(listed.key()) ? listed : new Listed(listed.key(), Set.of());
+    private ListedKey hiddenIfForeign(ListedKey listed) {
+        return slots.hasKey(listed.key()) ? listed : new ListedKey(listed.key(), Set.of());
     }
 
     /** The first page. A listing of some slots goes on until a page has one of their keys, or is the last. */
     CompletionStage<KeyPage> firstWithNames(Runnable eachPage) {
-        KeyPage[] last = {new KeyPage(List.of(), true)};
-        return readWhile(page -> {
+        KeyPage[] last = {new KeyPage(List.of(), 0, null)};
+        return readWhile(false, page -> {
                     eachPage.run();
                     last[0] = page;
                     return CompletableFuture.completedFuture(
@@ -154,51 +187,72 @@ record KeyListing(Session session, int database, Bytes prefix, SlotSet slots) {
      * although more keys follow.
      */
     private static final class Reading {
+        private final KeyListing listing;
         private final Session session;
-        private final Bytes prefix;
-        private final Bytes after;
-        private final int count;
-        private final List<Listed> keys = new ArrayList<>();
+        private final boolean mayCount;
+        private final List<ListedKey> keys = new ArrayList<>();
+        private KeyPlace at;
+        private int count;
+        private long counted;
+        private boolean isLast;
         private String token = "";
 
-        Reading(KeyListing listing, Bytes after, int count) {
+        Reading(KeyListing listing, KeyPlace from, int count, boolean mayCount) {
+            this.listing = listing;
             this.session = listing.session();
-            this.prefix = listing.prefix();
-            this.after = after;
+            this.at = from;
             this.count = count;
+            this.mayCount = mayCount;
         }
 
-        CompletionStage<Void> ordinary(int database) {
+        CompletionStage<Void> ordinary() {
             Operation.Scan scan = new Operation.Scan(
-                    DatabaseKeys.stored(database, prefix),
-                    Optional.of(token).filter(text -> !text.isEmpty()).map(PageToken::new),
-                    token.isEmpty() ? count : MAX_PAGE_KEYS,
+                    DatabaseKeys.stored(listing.database, listing.prefix),
+                    Optional.empty(),
+                    count,
                     session.databases().settings().level(),
-                    new Portion(Portion.USUAL_BYTES, Set.of()),
+                    Portion.WHOLE,
                     false,
                     session.databases().deadlineNanos(),
-                    new ScanRange(
-                            after.isEmpty() ? after : Range.above(DatabaseKeys.stored(database, after)),
-                            Bytes.EMPTY,
-                            false),
+                    ScanRange.ALL,
                     true,
-                    true);
-            return session.execute(scan).thenApply(Errors::orThrow).thenAccept(page -> {
-                page.entries().forEach(entry -> keys.add(new Listed(DatabaseKeys.nameOf(entry.key()), kindsOf(entry))));
-                token = page.next().map(PageToken::text).orElse("");
-            });
+                    new KeyQuery(at, listing.slots.isAll() ? null : listing.slots::has, mayCount));
+            return session.execute(scan).thenApply(Errors::orThrow).thenAccept(page -> take(page.listed()));
+        }
+
+        /** A page is sorted, so that a database which fits into one is listed in the order of its keys. */
+        private void take(KeyList page) {
+            keys.addAll(page.keys());
+            counted = page.counted();
+            isLast = page.next() == null;
+            at = Objects.requireNonNullElse(page.next(), at);
+            count = Math.max(count, MAX_PAGE_KEYS);
+            if (!mayCount) {
+                endAtLastKey();
+                keys.sort(Comparator.comparing(ListedKey::key));
+            }
+        }
+
+        /** A node that searches for a cursor finds only keys that are listed. */
+        private void endAtLastKey() {
+            if (!keys.isEmpty()) {
+                at = at.behind(
+                        DatabaseKeys.stored(listing.database, keys.getLast().key()));
+            }
         }
 
         CompletionStage<Void> strict() {
             StrictOperation.ScanGroups scan = new StrictOperation.ScanGroups(
-                    prefix,
+                    listing.prefix,
                     token,
-                    KeySpace.groupOf(after),
-                    token.isEmpty() ? count : MAX_PAGE_KEYS,
+                    KeySpace.groupOf(DatabaseKeys.nameOf(at.after())),
+                    token.isEmpty() ? Math.min(count, MAX_PAGE_KEYS) : MAX_PAGE_KEYS,
                     session.databases().deadlineNanos());
             return session.execute(scan).thenApply(Errors::orThrow).thenAccept(page -> {
-                page.entries().forEach((key, entry) -> keys.add(new Listed(key, kindsOf(key, entry))));
+                page.entries().forEach((key, entry) -> keys.add(new ListedKey(key, kindsOf(key, entry))));
                 token = page.next().orElse("");
+                isLast = token.isEmpty();
+                endAtLastKey();
             });
         }
     }
@@ -206,21 +260,5 @@ record KeyListing(Session session, int database, Bytes prefix, SlotSet slots) {
     private static Set<Kind> kindsOf(Bytes key, Group.Entry entry) {
         Kind kind = MemoryValue.decode(entry.value(), 0, Bytes.EMPTY).kind();
         return kind != null && KeyNames.isValid(key) ? Set.of(kind) : Set.of();
-    }
-
-    private static Set<Kind> kindsOf(ScanPage.Entry entry) {
-        Set<Kind> kinds = EnumSet.noneOf(Kind.class);
-        if (!KeyNames.isValid(DatabaseKeys.nameOf(entry.key()))) {
-            return kinds;
-        } else if (!entry.values().isEmpty() || !entry.leftOut().isEmpty()) {
-            kinds.add(Kind.STRING);
-        }
-        for (DataType type : entry.types()) {
-            Kind kind = ElementLeaves.kindOf(type);
-            if (kind != null) {
-                kinds.add(kind);
-            }
-        }
-        return kinds;
     }
 }

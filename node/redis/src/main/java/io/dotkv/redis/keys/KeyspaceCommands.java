@@ -6,7 +6,6 @@ import io.dotkv.commands.Glob;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
-import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.database.KeyProgram;
@@ -22,9 +21,7 @@ import io.dotkv.redis.session.Session;
 import io.dotkv.redis.session.StepEvents;
 import io.dotkv.replication.api.Access;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -49,9 +46,10 @@ final class KeyspaceCommands {
     private KeyspaceCommands() {}
 
     static void addTo(CommandTable table) {
+        KeyPicker picker = new KeyPicker();
         table.add(listing("keys", 2, KeyspaceCommands::keys));
         table.add(listing("dbsize", 1, (session, _, eachPage) -> size(session, eachPage)));
-        table.add(listing("randomkey", 1, (session, _, eachPage) -> randomKey(session, eachPage)));
+        table.add(listing("randomkey", 1, (session, _, eachPage) -> picker.pick(session, eachPage)));
         table.add(flushing("flushdb", session -> List.of(session.database())), StepEvents.NONE);
         table.add(flushing("flushall", session -> session.databases().numbers()), StepEvents.NONE);
     }
@@ -116,37 +114,9 @@ final class KeyspaceCommands {
     }
 
     private static CompletionStage<Reply> size(Session session, Runnable eachPage) {
-        AtomicLong keys = new AtomicLong();
         return KeyListing.all(session, session.database())
-                .forEach(page -> {
-                    eachPage.run();
-                    return CompletableFuture.completedFuture(
-                            keys.addAndGet(page.names().size()));
-                })
-                .thenApply(_ -> Reply.of(keys.get()));
-    }
-
-    /**
-     * Picks a random key. If there is more than one page of keys, it picks from a second page, which begins at a random
-     * place near a key of the first. The choice is then not uniform.
-     */
-    private static CompletionStage<Reply> randomKey(Session session, Runnable eachPage) {
-        RandomSource random = session.caller().random();
-        KeyListing all = KeyListing.all(session, session.database());
-        return all.firstWithNames(eachPage).thenCompose(first -> {
-            Bytes near = pick(first.names(), random);
-            if (near == null || first.isLast()) {
-                return CompletableFuture.completedFuture(Reply.of(near));
-            }
-            byte[] place = Arrays.copyOf(near.array(), 1 + random.nextInt(near.length()));
-            place[place.length - 1] += (byte) random.nextInt(32);
-            return all.page(Bytes.wrap(place), KeyListing.MAX_PAGE_KEYS)
-                    .thenApply(page -> Reply.of(Objects.requireNonNullElse(pick(page.names(), random), near)));
-        });
-    }
-
-    private static @Nullable Bytes pick(List<Bytes> keys, RandomSource random) {
-        return keys.isEmpty() ? null : keys.get(random.nextInt(keys.size()));
+                .count(eachPage)
+                .thenApply(keys -> Reply.of(keys.longValue()));
     }
 
     /**

@@ -25,8 +25,9 @@ class DatabasesTest {
         for (int n : numbers) {
             SessionClient client = redis.client(n + 1, n);
             client.expect("GET k > " + n + "\nDBSIZE > 2\nKEYS o* > [only" + n + "]");
-            String cursor = client.call("SCAN 0 COUNT 1").replaceAll("\\D", "");
-            client.expect("SCAN " + cursor + " > [0, [only" + n + "]]");
+            String first = client.call("SCAN 0 COUNT 1");
+            assertThat(client.call("SCAN " + first.substring(1, first.indexOf(','))))
+                    .isEqualTo(first.endsWith("[k]]") ? "[0, [only" + n + "]]" : "[0, [k]]");
         }
         redis.client().expect("FLUSHALL > OK");
         numbers.forEach(n -> redis.client(0, n).expect("DBSIZE > 0"));

@@ -25,9 +25,9 @@ import io.dotkv.redis.session.Sessions;
 import io.dotkv.replication.api.Access;
 import io.dotkv.replication.api.ClientApi;
 import io.dotkv.replication.api.Consistency;
-import io.dotkv.replication.api.ContextToken;
+import io.dotkv.replication.api.KeyList;
+import io.dotkv.replication.api.KeyPlace;
 import io.dotkv.replication.api.Operation;
-import io.dotkv.replication.api.PageToken;
 import io.dotkv.replication.api.Principal;
 import io.dotkv.replication.api.RequestContext;
 import io.dotkv.replication.api.Result;
@@ -35,7 +35,7 @@ import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.api.ScanPage;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -51,9 +51,7 @@ class LatchedRunTest {
     private static final Key KEY = new Key(Bytes.utf8("k"));
     private static final Bytes OWN = Bytes.utf8("own");
     private static final ScanPage ENDLESS = new ScanPage(
-            List.of(new ScanPage.Entry(
-                    KEY, List.of(), List.of(), List.of(), ContextToken.NONE, List.of(), Optional.empty())),
-            Optional.of(new PageToken("more")));
+            new KeyList(List.of(new KeyList.ListedKey(KEY.bytes(), Set.of())), 0, new KeyPlace(KEY.bytes(), true)));
 
     private final SimulatedTime time = new SimulatedTime(1);
     private final List<String> verbs = new ArrayList<>();

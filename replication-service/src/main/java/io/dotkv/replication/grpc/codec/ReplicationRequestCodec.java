@@ -205,7 +205,7 @@ public final class ReplicationRequestCodec {
                 deadlineNanos,
                 range,
                 request.getKeysOnly() || request.getCountOnly(),
-                false));
+                null));
     }
 
     private static ScanRange range(ScanRequest request, RequestCheck check) {

@@ -16,6 +16,7 @@ import io.dotkv.proto.storage.v1.Applied;
 import io.dotkv.proto.storage.v1.Assigned;
 import io.dotkv.proto.storage.v1.Covered;
 import io.dotkv.proto.storage.v1.DescribeResponse;
+import io.dotkv.proto.storage.v1.PartitionTally;
 import io.dotkv.proto.storage.v1.RefusalReason;
 import io.dotkv.storage.api.AssignmentAck;
 import io.dotkv.storage.api.Confirmation;
@@ -24,6 +25,8 @@ import io.dotkv.storage.api.PeerLag;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.RowPage;
+import io.dotkv.storage.api.RowTally;
+import io.dotkv.storage.api.ScanMode;
 import io.dotkv.storage.api.ScanRange;
 import io.dotkv.storage.api.StampedWrite;
 import io.dotkv.storage.api.StorageDescription;
@@ -209,15 +212,24 @@ public final class StorageAnswerCodec {
                 .forEach((partition, context) -> message.addCovered(Covered.newBuilder()
                         .setPartition(partition.number())
                         .setContext(AlgebraCodec.encode(context))));
+        page.tallies()
+                .forEach((partition, tally) -> message.addTallies(PartitionTally.newBuilder()
+                        .setPartition(partition.number())
+                        .setKeys(tally.keys())
+                        .setDigest(tally.digest())
+                        .setLastKey(AlgebraCodec.encode(tally.last().bytes()))
+                        .setWhole(tally.isWhole())));
         return message.build();
     }
 
-    public static RowPage decode(io.dotkv.proto.storage.v1.Page page, ScanRange range) throws MalformedException {
+    public static RowPage decode(io.dotkv.proto.storage.v1.Page page, ScanRange range, ScanMode mode)
+            throws MalformedException {
         List<RowPage.KeyedRow> rows = new ArrayList<>(page.getRowsCount());
         for (var row : page.getRowsList()) {
             rows.add(new RowPage.KeyedRow(AlgebraCodec.decodeKey(row.getKey()), AlgebraCodec.decode(row.getRow())));
             int last = rows.size() - 1;
             if (last > 0
+                    && mode == ScanMode.MERGE
                     && range.order()
                                     .compare(
                                             rows.get(last - 1).key(),
@@ -231,7 +243,17 @@ public final class StorageAnswerCodec {
             covered.put(
                     StorageRequestCodec.partition(context.getPartition()), AlgebraCodec.decode(context.getContext()));
         }
-        return new RowPage(rows, page.getLast(), covered);
+        Map<PartitionId, RowTally> tallies = new TreeMap<>();
+        for (PartitionTally tally : page.getTalliesList()) {
+            tallies.put(
+                    StorageRequestCodec.partition(tally.getPartition()),
+                    new RowTally(
+                            tally.getKeys(),
+                            tally.getDigest(),
+                            AlgebraCodec.decodeKey(tally.getLastKey()),
+                            tally.getWhole()));
+        }
+        return new RowPage(rows, page.getLast(), covered, tallies);
     }
 
     public static DescribeResponse encode(StorageDescription description) {

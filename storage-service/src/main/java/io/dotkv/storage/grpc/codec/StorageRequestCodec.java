@@ -28,6 +28,7 @@ import io.dotkv.storage.api.Partitioning;
 import io.dotkv.storage.api.Ranking;
 import io.dotkv.storage.api.ReleasedPartition;
 import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.ScanMode;
 import io.dotkv.storage.api.ScanRange;
 import io.dotkv.wire.AlgebraCodec;
 import java.util.ArrayList;
@@ -204,6 +205,8 @@ public final class StorageRequestCodec {
                 .setStart(AlgebraCodec.encode(request.range().start()))
                 .setEnd(AlgebraCodec.encode(request.range().end()))
                 .setReverse(request.range().isReverse())
+                .setWalk(request.mode() != ScanMode.MERGE)
+                .setCount(request.mode() == ScanMode.COUNT)
                 .setLimit(request.limit())
                 .addAllPartitions(numbers(request.partitions()))
                 .build();
@@ -225,7 +228,8 @@ public final class StorageRequestCodec {
                         partOfKey("start", request.getStart()),
                         partOfKey("end", request.getEnd()),
                         request.getReverse()),
-                request.getLocal());
+                request.getLocal(),
+                !request.getWalk() ? ScanMode.MERGE : request.getCount() ? ScanMode.COUNT : ScanMode.WALK);
     }
 
     public static AssumeRequest encode(Assignment assignment) {
