@@ -1,5 +1,6 @@
 package io.dotkv.storage.expiry;
 
+import com.google.common.collect.Lists;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
@@ -62,6 +63,7 @@ public final class ExpirySweep {
     private final ExpiryNotices notices;
     private final Runnable reclaim;
     private final BlockingQueue<Key> dueGroups = new LinkedBlockingQueue<>(MOST_GROUPS);
+    private Consumer<List<Key>> readAhead = _ -> {};
     private long removed;
     private int spent;
     private final LongAdder expiredRows = new LongAdder();
@@ -80,7 +82,12 @@ public final class ExpirySweep {
         this.collections = new CollectionSweep(ports);
         this.index = new ExpiryIndex(keys, engine);
         this.notices = new ExpiryNotices(ports, index, engine, keys);
-        this.reclaim = () -> engine.reclaim(keys.start(), keys.end());
+        this.reclaim = () -> engine.reclaim(keys.start(), keys.start());
+    }
+
+    /** Sets who is told of the rows that a step is about to read. Call this before anybody uses the replica. */
+    public void readAheadBy(Consumer<List<Key>> fetcher) {
+        readAhead = fetcher;
     }
 
     public HistoryWriter history() {
@@ -128,8 +135,8 @@ public final class ExpirySweep {
      */
     public int sweep(Actor own, long nowMillis, Passed passed, int limit, Consumer<Key> onDamage) {
         long passedMillis = passed.insideMillis();
-        // While rows keep expiring, their deletes cause compactions. After the last rows, the engine has to be asked to
-        // free the space.
+        // While rows keep expiring, their deletes cause compactions. After the last rows, the engine has to be told.
+        // It gets an empty range, since the other keys of the partition live on.
         if (removed >= MANY_ROWS && index.isEmpty()) {
             removed = 0;
             reclaim.run();
@@ -148,6 +155,7 @@ public final class ExpirySweep {
         if (!index.isChanged() && marks.size() < limit) {
             sweptMillis = index.isEmpty() ? 0 : passedMillis;
         }
+        readAhead.accept(Lists.transform(marks, ExpiryIndex.Mark::key));
         spent = 0;
         for (ExpiryIndex.Mark mark : marks) {
             boolean isUndated = earliestMillis == 0 && mark.millis() <= CollectionSweep.AT_ONCE;

@@ -84,6 +84,7 @@ public final class LocalStorage implements Storage {
     private final ReplicaWrites writes;
     private final FarConflictTally farConflicts = new FarConflictTally();
     private final ReadWorkers readers;
+    private final RowReaders rowReaders;
     private final RowReads rowReads;
     private final SnapshotReads snapshotReads;
     private final PeriodicWork periodic;
@@ -124,6 +125,7 @@ public final class LocalStorage implements Storage {
         }
         this.readers =
                 new ReadWorkers(environment.workers().readers(settings.threads().readers()));
+        this.rowReaders = new RowReaders(engine, environment.workers(), settings);
         this.rounds = new JointRounds(shards, settings.shards(), engineHealth);
         this.programs = new StagedPrograms(
                 engine, engineHealth, rounds, environment.workers().timer());
@@ -140,6 +142,7 @@ public final class LocalStorage implements Storage {
         opener.onOpen(replica -> {
             replica.rollbackLog().alsoCover(programs::isUndecided, () -> hasStuckProgram(replica));
             replica.countConflictsIn(farConflicts);
+            replica.expiry().readAheadBy(keys -> rowReaders.fetches().readAhead(keys, _ -> replica.partition()));
         });
         this.writes = new ReplicaWrites(quarantine, environment.clock(), programs);
         this.copies = new CopyGate(environment.clock(), environment.workers().timer());
@@ -170,11 +173,15 @@ public final class LocalStorage implements Storage {
             case Requests.Apply it -> {
                 copies.request();
                 caches.wrote(it.delta());
+                rowReaders.readAhead(present, it.delta());
                 yield it.answeredBy(unlessClosed(state -> writes.apply(state, it)));
             }
             case Requests.ApplyAll it -> {
                 copies.request();
-                it.writes().all().forEach(write -> caches.wrote(write.delta()));
+                it.writes().all().forEach(write -> {
+                    caches.wrote(write.delta());
+                    rowReaders.readAhead(present, write.delta());
+                });
                 yield it.answeredBy(unlessClosed(state -> writes.applyAll(state, it)));
             }
             case Requests.Paxos it -> {
@@ -183,7 +190,7 @@ public final class LocalStorage implements Storage {
             }
             case Requests.Execute it -> {
                 copies.request();
-                yield it.answeredBy(unlessClosed(state -> commands.call(state, it)));
+                yield it.answeredBy(unlessClosed(state -> commands.call(state, it, rowReaders.fetches(), readers)));
             }
             case HomeCall.FindRemains it ->
                 it.answeredBy(byReader(state ->
@@ -282,7 +289,7 @@ public final class LocalStorage implements Storage {
                     listener.ended(Outcome.refused(full));
                 } else {
                     caches.wrote(request.key(), request.mutation().sizeBytes());
-                    found.shard().submitWrite(new MutateTask(found, actor, mutations, request, listener));
+                    rowReaders.submit(new MutateTask(found, actor, mutations, request, listener), found, request.key());
                 }
             }
         }
@@ -370,7 +377,7 @@ public final class LocalStorage implements Storage {
         long nowMillis = environment.clock().wallMillis();
         return new StorageStatistics(
                 shards.stream().map(Shard::queued).toList(),
-                readers.queued(),
+                readers.queued() + rowReaders.queued(),
                 Maps.toMap(List.of(Refusal.Reason.values()), assigned::refusals),
                 sweeps.stream().mapToLong(ExpirySweep::expiredRows).sum(),
                 sweeps.stream()
@@ -427,6 +434,7 @@ public final class LocalStorage implements Storage {
 
     private int queued() {
         return readers.queued()
+                + rowReaders.queued()
                 + rounds.queued()
                 + shards.stream().mapToInt(Shard::queued).sum();
     }
@@ -452,6 +460,7 @@ public final class LocalStorage implements Storage {
             return;
         }
         periodic.stop();
+        rowReaders.stop();
         assigned.close();
         boolean written = true;
         for (Shard shard : rounds.close()) {

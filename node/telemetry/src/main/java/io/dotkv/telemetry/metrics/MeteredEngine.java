@@ -56,6 +56,11 @@ final class MeteredEngine extends ForwardingEngine {
     }
 
     @Override
+    public boolean isCached(byte[] key) {
+        return !Engine.isNotCached(super.getCached(key));
+    }
+
+    @Override
     public void write(Batch batch, boolean sync) {
         long startNanos = System.nanoTime();
         super.write(batch, sync);

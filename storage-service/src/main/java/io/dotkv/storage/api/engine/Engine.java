@@ -30,6 +30,19 @@ public interface Engine extends View, AutoCloseable {
      */
     byte @Nullable [] getCached(byte[] key);
 
+    /** Whether {@link #getCached} would answer. The question counts as no read. */
+    default boolean isCached(byte[] key) {
+        return !isNotCached(getCached(key));
+    }
+
+    /**
+     * Whether many of the latest reads of its files have waited for a device, so that they are worth other threads.
+     * Cheap: it is asked for each request.
+     */
+    default boolean readsSlowly() {
+        return false;
+    }
+
     /** Whether an answer of {@link #getCached} is {@link #NOT_CACHED}. */
     @SuppressWarnings("ReferenceEquality")
     static boolean isNotCached(byte @Nullable [] answer) {
@@ -99,7 +112,10 @@ public interface Engine extends View, AutoCloseable {
     /** About how many bytes the keys and values from the first key, inclusive, to the second, exclusive, take. */
     long bytesWithin(byte[] from, byte[] to);
 
-    /** These keys were deleted: the engine is to give back their space soon. Does not wait for that. */
+    /**
+     * These keys were deleted: the engine is to give back their space soon. Does not wait for that. An empty range
+     * tells only that deletes among living keys have ended, and the engine decides whether they are worth any work.
+     */
     default void reclaim(byte[] from, byte[] to) {}
 
     /**

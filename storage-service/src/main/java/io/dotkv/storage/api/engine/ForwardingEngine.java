@@ -37,6 +37,11 @@ public class ForwardingEngine implements Engine {
     }
 
     @Override
+    public boolean readsSlowly() {
+        return engine.readsSlowly();
+    }
+
+    @Override
     public Cursor scan(byte[] from, byte[] to) {
         return engine.scan(from, to);
     }

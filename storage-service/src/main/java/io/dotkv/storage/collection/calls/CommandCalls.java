@@ -18,6 +18,7 @@ import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.engine.EngineException;
+import io.dotkv.storage.assigned.RowFetches;
 import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.cache.Caches;
 import io.dotkv.storage.collection.CommandRunner;
@@ -33,6 +34,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -40,9 +43,13 @@ import org.jspecify.annotations.Nullable;
  * Begins the calls in which coordinators send commands, and the calls to the home. Requests on latches, and reads of
  * small keys in memory, are answered on the caller's thread. But a read must not overtake a write of its key, and a
  * request for a latch must not overtake those that wait for latches. Such requests, and all others, go to the shard as
- * a task. Any thread; never blocks.
+ * a task. A reader thread answers a pipeline of reads that needs a fast disk. For a slow one, the rows of a task are
+ * {@linkplain RowFetches fetched} first. Any thread; never blocks.
  */
 public final class CommandCalls {
+
+    /** Stands for the reply of a read that needs the disk. No client gets it. */
+    private static final Reply NOT_IN_MEMORY = new Reply.Failed("ERR not in memory");
 
     private final CommandTask.Shared shared;
     private final BooleanSupplier hasRoom;
@@ -128,10 +135,32 @@ public final class CommandCalls {
         return CompletableFuture.completedFuture(Outcome.done(answer));
     }
 
-    public CompletionStage<Outcome<List<Execution>>> call(StorageState state, Requests.Execute request) {
+    /** @param readers read the rows of a pipeline that only reads, so that several processors share such work */
+    public CompletionStage<Outcome<List<Execution>>> call(
+            StorageState state, Requests.Execute request, RowFetches fetches, Executor readers) {
         shared.programs().called(request);
-        List<Execution> done =
-                shared.drain().refuses(state, request) || writes(request) ? List.of() : runAtOnce(state, request);
+        if (shared.drain().refuses(state, request) || writes(request)) {
+            return answerOrQueue(state, request, List.of(), fetches);
+        }
+        List<Execution> done = new ArrayList<>();
+        boolean isCold = runAtOnce(state, request, done, true);
+        if (isCold && request.requests().size() > 1 && !fetches.areInUse()) {
+            try {
+                return CompletableFuture.supplyAsync(
+                                () -> clock.monotonicNanos() - request.deadlineNanos() <= 0
+                                        && runAtOnce(state, request, done, false),
+                                readers)
+                        .thenCompose(_ -> answerOrQueue(state, request, done, fetches));
+            } catch (RejectedExecutionException e) {
+                // The shard reads the rows.
+            }
+        }
+        return answerOrQueue(state, request, done, fetches);
+    }
+
+    /** @param done the requests that have run without the shard */
+    private CompletionStage<Outcome<List<Execution>>> answerOrQueue(
+            StorageState state, Requests.Execute request, List<Execution> done, RowFetches fetches) {
         // Checked again: a drain that has begun meanwhile may not have seen the latches that were just acquired.
         if (shared.drain().refuses(state, request)) {
             return CompletableFuture.completedFuture(Outcome.refused(state.homeMoves()));
@@ -143,10 +172,27 @@ public final class CommandCalls {
             case StorageState.NotTaken(Refusal refusal) -> CompletableFuture.completedFuture(Outcome.refused(refusal));
             case StorageState.Found found -> {
                 CommandTask task = new CommandTask(found, request, shared, hasRoom.getAsBoolean());
-                task.submit();
+                if (fetches.areInUse()) {
+                    fetches.submit(task, needsOf(request), state::partitionOf, task::submit);
+                } else {
+                    task.submit();
+                }
                 yield keepingDeltas(request, task.answer());
             }
         };
+    }
+
+    private static RowFetches.RowNeeds needsOf(Requests.Execute request) {
+        return new RowFetches.RowNeeds(
+                request.requests().stream()
+                        .filter(Command.class::isInstance)
+                        .map(KeyRequest::key)
+                        .toList(),
+                request.requests().stream()
+                        .filter(KeyRequest::writes)
+                        .map(KeyRequest::key)
+                        .toList(),
+                request.holder());
     }
 
     private CompletionStage<Outcome<List<Execution>>> keepingDeltas(
@@ -175,21 +221,33 @@ public final class CommandCalls {
         return false;
     }
 
-    /** Runs the requests of a call in order on this thread, and stops before the first one that needs a shard. */
-    private List<Execution> runAtOnce(StorageState state, Requests.Execute request) {
-        List<Execution> done = new ArrayList<>();
+    /**
+     * Runs the next requests of a call in order on this thread, and stops before the first one that needs a shard.
+     *
+     * @param done gets their executions
+     * @return whether it has stopped at a row that is not in memory
+     */
+    @SuppressWarnings("ReferenceEquality")
+    private boolean runAtOnce(StorageState state, Requests.Execute request, List<Execution> done, boolean cachedOnly) {
         long bytes = 0;
-        for (KeyRequest next : request.requests()) {
+        for (Execution earlier : done) {
+            bytes += Reply.weightBytes(earlier.reply());
+        }
+        while (done.size() < request.requests().size()) {
+            KeyRequest next = request.requests().get(done.size());
             if (bytes > CommandTask.ANSWER_BYTES
                     || !(CommandTask.find(state, request, next.key()) instanceof StorageState.Found found)) {
                 break;
             }
             CommandId id = request.id().plus(done.size());
             Reply reply = switch (next) {
-                case Command command -> readAtOnce(found, request, command, id);
+                case Command command -> readAtOnce(found, request, command, id, cachedOnly);
                 case LatchRequest latch -> latchAtOnce(found, request.holder(), latch);
                 case ConfirmRequest _ -> null;
             };
+            if (reply == NOT_IN_MEMORY) {
+                return true;
+            }
             // A home that has resigned meanwhile may not have seen the latch that was just acquired.
             if (reply == null || !EpochCalls.admits(found, request)) {
                 break;
@@ -203,7 +261,7 @@ public final class CommandCalls {
                 shared.caches().ran(command, id, done.getLast());
             }
         }
-        return done;
+        return false;
     }
 
     /**
@@ -227,14 +285,14 @@ public final class CommandCalls {
     }
 
     /**
-     * Reads a small key from memory without a lock; null if the command has to go to the shard. The command must go
+     * Reads a small key without a lock; null if the command has to go to the shard. The command must go
      * there if a write of its key waits at the shard, because other replicas may have acknowledged that write, and a
      * client may know of it. A holder of the key first makes {@code mayHaveWriteOf} true for its write, and then
      * releases the key. So this method checks in the opposite order, first the holders and then the shard, and cannot
      * miss both.
      */
     private @Nullable Reply readAtOnce(
-            StorageState.Found found, Requests.Execute request, Command command, CommandId id) {
+            StorageState.Found found, Requests.Execute request, Command command, CommandId id, boolean cachedOnly) {
         if (request.holder() != 0 || needsShard(command)) {
             return null;
         }
@@ -243,12 +301,15 @@ public final class CommandCalls {
         Key key = command.key();
         long version = holders.version(holds, Holders.Access.QUICK_READ);
         try {
-            Row row = holders.blocker(holds, key, Holders.Access.QUICK_READ) != null
-                            || found.shard().mayHaveWriteOf(key)
-                    ? null
-                    : found.replica().read(key, true);
-            return row == null
-                            || row.leaves().size() > CommandRunner.SMALL_LEAVES
+            if (holders.blocker(holds, key, Holders.Access.QUICK_READ) != null
+                    || found.shard().mayHaveWriteOf(key)) {
+                return null;
+            }
+            Row row = found.replica().read(key, cachedOnly);
+            if (row == null) {
+                return NOT_IN_MEMORY;
+            }
+            return row.leaves().size() > CommandRunner.SMALL_LEAVES
                             || LargeCollections.hasHead(row)
                             || found.replica().knowsNothing()
                             || found.replica().retries().wasRetried(key)
