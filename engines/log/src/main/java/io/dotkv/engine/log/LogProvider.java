@@ -2,7 +2,9 @@ package io.dotkv.engine.log;
 
 import io.dotkv.engine.journal.EngineStack;
 import io.dotkv.engine.journal.cache.RowCache;
+import io.dotkv.engine.journal.cache.TimedReads;
 import io.dotkv.engine.journal.disk.SystemDisk;
+import io.dotkv.engine.journal.disk.ThreadSleeps;
 import io.dotkv.engine.memory.OffHeapMap;
 import io.dotkv.kernel.system.ThreadScheduler;
 import io.dotkv.storage.api.engine.Engine;
@@ -81,7 +83,10 @@ public final class LogProvider implements EngineProvider {
                     LogSettings.of(settings.maxOpenFiles()),
                     merging::execute);
             return EngineStack.open(
-                    RowCache.of(closing(log, merging), rowCacheBytes(settings), new SecureRandom().nextLong()),
+                    RowCache.of(
+                            new TimedReads(closing(log, merging), System::nanoTime, ThreadSleeps::count),
+                            rowCacheBytes(settings),
+                            new SecureRandom().nextLong()),
                     disk,
                     settings);
         } catch (RuntimeException e) {

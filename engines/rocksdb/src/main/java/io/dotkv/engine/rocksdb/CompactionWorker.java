@@ -3,6 +3,7 @@ package io.dotkv.engine.rocksdb;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.PartitionId;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.Executors;
@@ -89,9 +90,12 @@ final class CompactionWorker {
         var _ = worker.scheduleWithFixedDelay(this::compactWhatIsDue, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
     }
 
+    /** Deletes among living keys, which come as an empty range, are left to {@link DeletedData}. */
     void reclaim(byte[] from, byte[] to) {
-        requestedNanos = System.nanoTime();
-        var _ = ranges.offer(new KeyRange(Bytes.wrap(from), Bytes.wrap(to)));
+        if (!Arrays.equals(from, to)) {
+            requestedNanos = System.nanoTime();
+            var _ = ranges.offer(new KeyRange(Bytes.wrap(from), Bytes.wrap(to)));
+        }
     }
 
     /** Values of this size were deleted. */
@@ -123,7 +127,10 @@ final class CompactionWorker {
             if (!mark.isSet() && System.nanoTime() - pausedUntilNanos >= 0) {
                 compactAllIfWorthwhile();
             }
-            while (!mark.isSet() && !ranges.isEmpty() && System.nanoTime() - requestedNanos >= QUIET_NANOS) {
+            while (!mark.isSet()
+                    && !ranges.isEmpty()
+                    && System.nanoTime() - requestedNanos >= QUIET_NANOS
+                    && hasRoomForRange()) {
                 compact(ranges.remove());
             }
             if (!mark.isSet()) {
@@ -151,6 +158,12 @@ final class CompactionWorker {
     /** A compaction that fills the disk ends all writes. */
     private boolean hasRoomFor(DeletedData all) {
         return directory.toFile().getUsableSpace() >= 2 * Math.min(all.bytes(), stepBytes);
+    }
+
+    /** A partition often leaves because the disk is nearly full, so this asks only for level 0 and one step. */
+    private boolean hasRoomForRange() throws RocksDBException {
+        long firstLevelBytes = db.getColumnFamilyMetaData().levels().getFirst().size();
+        return directory.toFile().getUsableSpace() >= Math.min(measure().bytes(), firstLevelBytes + stepBytes);
     }
 
     private void compactAllIfWorthwhile() throws RocksDBException {

@@ -248,6 +248,31 @@ public final class RocksEngine implements Engine {
         return call("look at", () -> db.getLongProperty("rocksdb.is-write-stopped")) != 0;
     }
 
+    /** The bytes a second to which RocksDB would limit ordinary writes at present; 0 for no limit. */
+    long delayedWriteRate() {
+        return call("look at", () -> db.getLongProperty("rocksdb.actual-delayed-write-rate"));
+    }
+
+    long tableBytes() {
+        return call("measure", () -> db.getLongProperty("rocksdb.live-sst-files-size"));
+    }
+
+    long indexAndFilterBytes() {
+        return call(
+                "measure",
+                () -> db.getPropertiesOfAllTables().values().stream()
+                        .mapToLong(table -> table.getIndexSize() + table.getFilterSize())
+                        .sum());
+    }
+
+    /** Only if the {@link NativeCalls} are available. */
+    void resizeCache(long bytes) {
+        var _ = call("resize the cache", () -> {
+            NativeCalls.setCapacity(resources.cache(), bytes);
+            return true;
+        });
+    }
+
     @Override
     public List<EngineStatistic> statistics() {
         return call("read statistics", () -> RocksStatistics.of(db));

@@ -2,7 +2,9 @@ package io.dotkv.engine.rocksdb;
 
 import io.dotkv.engine.journal.EngineStack;
 import io.dotkv.engine.journal.cache.RowCache;
+import io.dotkv.engine.journal.cache.TimedReads;
 import io.dotkv.engine.journal.disk.SystemDisk;
+import io.dotkv.engine.journal.disk.ThreadSleeps;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.api.provider.EngineProvider;
@@ -11,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 
 /** Provides the {@link RocksEngine}, behind a row cache, event files and a journal. */
 public final class RocksProvider implements EngineProvider {
@@ -36,7 +39,7 @@ public final class RocksProvider implements EngineProvider {
         long rowBytes = settings.blockCacheBytes() / 100 * ROW_CACHE_PERCENT;
         long blockBytes = settings.blockCacheBytes() - rowBytes - EngineStack.filterBytes(settings);
         // First, since a rebuild replaces the whole folder.
-        Engine rocks = RocksEngine.open(settings.withBlockCacheBytes(blockBytes));
+        RocksEngine rocks = RocksEngine.open(settings.withBlockCacheBytes(blockBytes));
         SystemDisk place;
         try {
             place = SystemDisk.lock(settings.directory());
@@ -44,7 +47,15 @@ public final class RocksProvider implements EngineProvider {
             rocks.close();
             throw e;
         }
-        return EngineStack.open(RowCache.of(rocks, rowBytes, new SecureRandom().nextLong()), place, settings);
+        RowCache rows = RowCache.of(
+                new TimedReads(rocks, System::nanoTime, ThreadSleeps::count), rowBytes, new SecureRandom().nextLong());
+        CacheDivision cached = new CacheDivision(rocks, rows, rowBytes, blockBytes);
+        cached.adjust();
+        return new PacedWrites(
+                EngineStack.open(cached, place, settings),
+                rocks::delayedWriteRate,
+                System::nanoTime,
+                LockSupport::parkNanos);
     }
 
     @Override

@@ -52,7 +52,6 @@ record RocksResources(Options options, BloomFilter filter, Cache cache) implemen
                 .setPinTopLevelIndexAndFilter(true)
                 .setCacheIndexAndFilterBlocks(true)
                 .setCacheIndexAndFilterBlocksWithHighPriority(true)
-                .setPinL0FilterAndIndexBlocksInCache(true)
                 .setFormatVersion(6);
         // The files of one checkpoint do not overlap, so a read looks into only one of them.
         int parts = EngineSettings.checkpointParts(settings.shards());

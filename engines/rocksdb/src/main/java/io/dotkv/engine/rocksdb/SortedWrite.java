@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadFactory;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
@@ -21,8 +22,8 @@ import org.rocksdb.WriteOptions;
 /**
  * Takes a sorted batch into the database as table files, past the write-ahead log and the memtable. Each part of the
  * batch becomes one file, and the parts are sorted, compressed and synced in parallel. A batch that is too small for a
- * file, or that deletes a range, which a file written from Java cannot, is an ordinary synced write. Nobody else writes
- * meanwhile.
+ * file is an ordinary synced write. So is one that deletes a range, on a platform without the {@link NativeCalls}.
+ * Nobody else writes meanwhile.
  */
 final class SortedWrite implements Engine.Changes, AutoCloseable {
     /** Each file is one more for reads to look into, and brings the next compaction nearer. */
@@ -36,6 +37,9 @@ final class SortedWrite implements Engine.Changes, AutoCloseable {
     private final List<TableFile> files = new ArrayList<>();
     /** The changes of a batch of one part, until it is known where they go. */
     private final Engine.Batch first = new Engine.Batch();
+
+    /** The deleted ranges that have keys. */
+    private final List<Consumer<TableFile>> tombstones = new ArrayList<>();
 
     private long firstBytes;
     private boolean isFile;
@@ -60,7 +64,7 @@ final class SortedWrite implements Engine.Changes, AutoCloseable {
             writeParts();
             TableFile.ingest(files, db, blobs);
         } else if (isFile) {
-            files.getFirst().finish();
+            finish(files.getFirst());
             TableFile.ingest(files, db, blobs);
         } else {
             if (ordinary == null) {
@@ -94,8 +98,13 @@ final class SortedWrite implements Engine.Changes, AutoCloseable {
 
     private TableFile written(TableFile file) throws RocksDBException {
         batch.applyTo(file);
-        file.finish();
+        finish(file);
         return file;
+    }
+
+    private void finish(TableFile file) throws RocksDBException {
+        tombstones.forEach(tombstone -> tombstone.accept(file));
+        file.finish();
     }
 
     @Override
@@ -108,10 +117,14 @@ final class SortedWrite implements Engine.Changes, AutoCloseable {
         if (isFile) {
             throw new IllegalStateException("the ranges of a sorted batch come first");
         }
-        if (ordinary == null && !isEmpty(from, to)) {
-            ordinary = new RocksBatch();
+        if (isEmpty(from, to)) {
+            return;
         }
-        if (ordinary != null) {
+        if (NativeCalls.areAvailable()) {
+            first.deleteRange(from, to);
+            tombstones.add(file -> file.addTombstone(from, to));
+        } else {
+            ordinary = ordinary == null ? new RocksBatch() : ordinary;
             ordinary.deleteRange(from, to);
         }
     }

@@ -1,5 +1,6 @@
 package io.dotkv.engine.rocksdb;
 
+import com.google.common.primitives.Ints;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.api.engine.RebuildKeys;
@@ -7,6 +8,7 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import org.rocksdb.EnvOptions;
 import org.rocksdb.IngestExternalFileOptions;
@@ -58,9 +60,24 @@ final class TableFile implements Engine.Changes, AutoCloseable {
         }
     }
 
-    /** A batch becomes files only if the ranges that it deletes are empty. */
+    /** Most deleted ranges are empty, so the file gets the others by {@link #addTombstone}. */
     @Override
     public void deleteRange(byte[] from, byte[] to) {}
+
+    /** Deletes the older keys of a range, as far as they belong here. So the files of a batch do not overlap. */
+    void addTombstone(byte[] from, byte[] to) {
+        byte[] first = RebuildKeys.prefixOf(from) < fromPrefix ? firstKeyOf(fromPrefix) : from;
+        byte[] end = RebuildKeys.prefixOf(to) >= toPrefix ? firstKeyOf(toPrefix) : to;
+        if (Arrays.compareUnsigned(first, end) < 0 && opensFor(first)) {
+            RocksBatch.add(() -> NativeCalls.deleteRange(writer, first, end));
+        }
+    }
+
+    /** The prefix of a short key is filled up with zeros, so the first key has none at its end. */
+    private static byte[] firstKeyOf(int prefix) {
+        int zeros = Integer.numberOfTrailingZeros(prefix) / Byte.SIZE;
+        return Arrays.copyOfRange(Ints.toByteArray(prefix), 1, Math.max(1, Integer.BYTES - zeros));
+    }
 
     /** Whether the key belongs here. The first such key makes the file, since RocksDB takes no empty one. */
     private boolean opensFor(byte[] key) {
@@ -105,7 +122,7 @@ final class TableFile implements Engine.Changes, AutoCloseable {
         try (WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
                 WriteBatch nothing = new WriteBatch();
                 IngestExternalFileOptions moving = new IngestExternalFileOptions().setMoveFiles(true)) {
-            // Only a write waits while compactions lag; an ingestion would add files to level 0 without a bound.
+            // Only a write waits while RocksDB has stopped writes; an ingestion would fill level 0 without a bound.
             db.write(unlogged, nothing);
             db.ingestExternalFile(paths, moving);
         }

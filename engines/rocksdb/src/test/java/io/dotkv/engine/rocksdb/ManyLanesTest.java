@@ -94,11 +94,12 @@ class ManyLanesTest {
     }
 
     @Test
-    void eachPartWithKeysIsAFileUnlessTheBatchDeletesARangeOfRows() throws IOException {
+    void eachPartWithKeysIsAFileAndCanDeleteARange() throws IOException {
         try (Engine engine = RocksEngine.open(settings(4 << 20))) {
             engine.write(
                     inParts(changes -> IntStream.of(0, 2, 3).forEach(each -> changes.put(row(each, 1), value(1)))),
                     true);
+            assertThat(tableFiles()).isEqualTo(3);
             engine.write(
                     inParts(changes -> {
                         changes.deleteRange(keys(2).start(), keys(2).end());
@@ -106,7 +107,6 @@ class ManyLanesTest {
                     }),
                     true);
 
-            assertThat(tableFiles()).isEqualTo(3);
             assertThat(engine.get(row(0, 1))).isEqualTo(value(1));
             assertThat(engine.get(row(2, 1))).isNull();
             assertThat(engine.get(row(3, 1))).isEqualTo(value(2));

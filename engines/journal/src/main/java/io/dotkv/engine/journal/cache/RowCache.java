@@ -25,12 +25,16 @@ public final class RowCache extends ForwardingEngine {
     private static final byte[] ABSENT = new byte[0];
 
     private final Engine behind;
-    private final long limitBytes;
+
     private final KeyHash hash;
-    private final RowRing ring;
+
     private final Lock changing = new ReentrantLock();
     private final Object writing = new Object();
     private volatile long version;
+    private volatile long limitBytes;
+
+    /** Replaced only between writes, and under {@link #changing}. */
+    private volatile RowRing ring;
 
     /** Guarded by {@link #changing}. */
     private boolean closed;
@@ -62,17 +66,18 @@ public final class RowCache extends ForwardingEngine {
         long before = version;
         int code = hash.of(key);
         try {
-            long position = ring.find(code);
-            byte[] kept = position == RowRing.NONE ? null : ring.read(position, key, before);
+            RowRing present = ring;
+            long position = present.find(code);
+            byte[] kept = position == RowRing.NONE ? null : present.read(position, key, before);
             if (kept != null) {
                 // A row that is in use gets another round.
-                if (ring.isOld(position)) {
+                if (present.isOld(position)) {
                     keep(code, key, kept, before);
                 }
                 return kept.length == 0 ? null : kept;
             }
         } catch (IllegalStateException closedMeanwhile) {
-            // The engine behind says so.
+            // The engine behind says so, or answers if the ring was only replaced.
         }
         byte[] value = mayRead ? behind.get(key) : behind.getCached(key);
         if (value == null && !mayRead) {
@@ -112,6 +117,17 @@ public final class RowCache extends ForwardingEngine {
                 }
                 version = after;
             }
+        }
+    }
+
+    /** Gives its memory back, and begins empty with another limit. */
+    public void resize(long bytes) {
+        synchronized (writing) {
+            change(() -> {
+                ring.close();
+                ring = new RowRing(bytes);
+                limitBytes = bytes;
+            });
         }
     }
 

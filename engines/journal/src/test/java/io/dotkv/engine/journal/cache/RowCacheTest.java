@@ -178,4 +178,16 @@ class RowCacheTest extends EngineContract {
         }
         writer.join();
     }
+
+    @Test
+    void aResizedCacheBeginsEmptyAndFillsAgain() {
+        put(1, value("old"));
+        cache.resize(600 << 10);
+        put(2, value("new"));
+        for (int round = 0; round < 3; round++) {
+            assertThat(cache.get(row(1))).isEqualTo(value("old"));
+            assertThat(cache.get(row(2))).isEqualTo(value("new"));
+        }
+        assertThat(behind.reads).isOne();
+    }
 }
