@@ -73,7 +73,8 @@ public final class JobHistory implements CommandHistory {
         }
         return switch (random.nextInt(settings.isAtomic ? 12 : 10)) {
             case 0, 1, 2 -> add(random.nextInt(8) == 0 ? 1 + random.nextInt(settings.mostAtOnce) : 1, random);
-            case 3, 4, 5, 6 -> take(Take.values()[random.nextInt(Take.values().length)], random);
+            case 3 -> takeSeveral(1 + random.nextInt(MOST_LOCK_MILLIS));
+            case 4, 5, 6 -> take(Take.values()[random.nextInt(Take.values().length)], random);
             case 7, 8 -> new Pipeline(settings.database, List.of(Script.REAP.line(queue, 0)), _ -> {});
             case 9 -> settings.database == 0 ? pop() : take(Take.BLMOVE, random);
             default ->
@@ -116,6 +117,21 @@ public final class JobHistory implements CommandHistory {
                     held.add(job);
                 }
             });
+        });
+    }
+
+    /** A pipeline of scripts. After any error, the worker drops all its jobs. */
+    private Pipeline takeSeveral(int lockMillis) {
+        List<String> lines = List.of(Script.MOVE.line(queue, lockMillis), Script.POP.line(queue, lockMillis));
+        return new Pipeline(settings.database, lines, answer -> {
+            for (String word : answer.words()) {
+                if (answer.isDone() && !word.equals(PipelineAnswer.NIL)) {
+                    ledger.shown(word).ifPresent(job -> {
+                        job.takes++;
+                        held.add(job);
+                    });
+                }
+            }
         });
     }
 

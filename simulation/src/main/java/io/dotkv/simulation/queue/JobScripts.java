@@ -40,6 +40,8 @@ public final class JobScripts {
         FINISH,
         /** Adds its argument to each of the keys of the queue, as to a set. */
         MARK,
+        /** Adds a member to one set. Its argument is the key, a comma and the member. */
+        MARK_ONE,
         /** Puts the oldest active jobs back if they have no lock. It ignores its argument. */
         REAP;
 
@@ -80,6 +82,7 @@ public final class JobScripts {
             case MOVE -> run.move(words.getLast());
             case POP -> run.pop(words.getLast());
             case FINISH -> run.finish(words.getLast());
+            case MARK_ONE -> run.call("SADD " + words.getLast().replace(',', ' '));
             case REAP -> run.reap();
             case MARK -> run.callAll(run.queue.marking(words.getLast()), Reply.OK);
         };

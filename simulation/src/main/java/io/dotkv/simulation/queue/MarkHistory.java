@@ -58,12 +58,16 @@ public final class MarkHistory implements CommandHistory {
 
     @Override
     public Pipeline next(RandomSource random) {
-        int kind = random.nextInt(3);
-        Mark mark = new Mark("m" + marks.size(), kind == 0, history.nowNanos());
+        int kind = random.nextInt(4);
+        Mark mark = new Mark("m" + marks.size(), kind <= 1, history.nowNanos());
         marks.add(mark);
         List<String> lines = switch (kind) {
             case 0 -> sets.marking(mark.member);
-            case 1 -> JobHistory.transaction(sets.marking(mark.member), random);
+            case 1 ->
+                sets.sharedKeys().stream()
+                        .map(key -> JobScripts.Script.MARK_ONE.line(sets, key + "," + mark.member))
+                        .toList();
+            case 2 -> JobHistory.transaction(sets.marking(mark.member), random);
             default -> List.of(JobScripts.Script.MARK.line(sets, mark.member));
         };
         return new Pipeline(0, lines, answer -> mark.ending = answer.ending(), _ -> {}, () -> mark.hasFault = true);

@@ -1,5 +1,6 @@
 package io.dotkv.simulation.queue;
 
+import com.google.common.collect.Ordering;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.simulation.history.History;
@@ -7,6 +8,7 @@ import io.dotkv.simulation.queue.JobScripts.Script;
 import io.dotkv.simulation.redis.CommandHistory;
 import io.dotkv.simulation.redis.Pipeline;
 import io.dotkv.simulation.redis.PipelineAnswer;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,8 +52,9 @@ public final class TicketHistory implements CommandHistory {
         commanded(KEYS.hashOf(Integer.toString(calls)));
         String lockKey = commanded(KEYS.lockOf(Integer.toString(lock)));
         return switch (random.nextInt(10)) {
-            case 0, 1 -> draw(counter, "INCR " + counter);
-            case 2, 3 -> draw(ids, Script.ADD.line(KEYS, name));
+            case 0, 1 -> draw(counter, List.of("INCR " + counter));
+            case 2 -> draw(ids, adding(name, 1));
+            case 3 -> draw(ids, adding(name, 3));
             case 4 -> read(counter);
             case 5 -> read(ids);
             case 6 -> race("SET " + lockKey + " " + name + " NX");
@@ -72,10 +75,22 @@ public final class TicketHistory implements CommandHistory {
         return key;
     }
 
-    private Pipeline draw(String counter, String line) {
-        return answered(line, words -> {
-            give("the number " + words.getFirst() + " of " + counter);
-            highest.merge(counter, Long.parseLong(words.getFirst()), Math::max);
+    /** A pipeline of scripts. Each counts as a call, so that the key of each job is known. */
+    private List<String> adding(String name, int jobs) {
+        for (int job = 1; job < jobs; job++) {
+            commanded(KEYS.hashOf(Integer.toString(++calls)));
+        }
+        return Collections.nCopies(jobs, Script.ADD.line(KEYS, name));
+    }
+
+    private Pipeline draw(String counter, List<String> lines) {
+        return new Pipeline(0, lines, answer -> {
+            if (answer.isDone()) {
+                List<Long> numbers = answer.words().stream().map(Long::valueOf).toList();
+                require(Ordering.natural().isOrdered(numbers), "a pipeline has drawn " + numbers);
+                numbers.forEach(number -> give("the number " + number + " of " + counter));
+                highest.merge(counter, numbers.getLast(), Math::max);
+            }
         });
     }
 
