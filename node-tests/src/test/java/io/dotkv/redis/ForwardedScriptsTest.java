@@ -8,6 +8,7 @@ import io.dotkv.launcher.RespClient;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +54,45 @@ final class ForwardedScriptsTest {
 
             assertThat(client.text("EVAL", text, 1, key)).startsWith("-OOM the script");
             assertThat(client.call("LLEN", key)).isEqualTo(1L);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void eachScriptOfAPipelineTakesEffectOnceAndInOrder(int node) {
+        List<String> endings = List.of("", "", "error('own')", "redis.call('dbsize')", "", "string.rep('x', 2^30)", "");
+        try (RespClient client = nodes.client(node)) {
+            client.write(endings.stream()
+                    .map(ending -> "EVAL \"local n = redis.call('incr', KEYS[1]) %s return n\" 1 travel:piped:%d\r\n"
+                            .formatted(ending, node))
+                    .collect(Collectors.joining()));
+
+            assertThat(Stream.generate(client::read)
+                            .limit(endings.size())
+                            .map(reply -> reply instanceof Long count ? count : -1L))
+                    .containsExactly(1L, 2L, -1L, 4L, 5L, -1L, 6L);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aFunctionBehindAScriptIsKilledAsAFunction(int node) {
+        try (RespClient client = nodes.client(node);
+                RespClient killer = nodes.client(node)) {
+            client.call(
+                    "FUNCTION",
+                    "LOAD",
+                    "REPLACE",
+                    "#!lua name=piped\nredis.register_function('piped', function() while true do end end)");
+            client.write("EVAL \"return 1\" 1 travel:mixed\r\nFCALL piped 1 travel:mixed\r\n");
+            assertThat(client.read()).isEqualTo(1L);
+            Until.isTrue(
+                    PATIENCE,
+                    "the function is killed",
+                    () -> killer.text("FUNCTION", "KILL").equals("OK"));
+
+            assertThat(client.read()).asString().contains("FUNCTION KILL");
+            client.call("FUNCTION", "DELETE", "piped");
         }
     }
 

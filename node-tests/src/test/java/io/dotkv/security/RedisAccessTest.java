@@ -269,6 +269,20 @@ final class RedisAccessTest {
     }
 
     @Test
+    void theFirstScriptsOfAPipelineSucceedAlthoughTheOthersExceedTheRate() throws Exception {
+        manage("user create eager");
+        manage("role grant eager write eager:");
+        manage("user limit eager --requests-per-second 20");
+        try (RespClient client = connect()) {
+            client.call("AUTH", manage("token create eager"));
+            client.write("EVAL \"return redis.call('set', KEYS[1], 1)\" 1 eager:1\r\n".repeat(64));
+
+            assertThat(Stream.generate(client::read).limit(3).map(String::valueOf))
+                    .containsOnly("OK");
+        }
+    }
+
+    @Test
     void aUserObservesOnlyWhatItMayRead() throws Exception {
         try (RespClient client = connect()) {
             client.call("HELLO", 3, "AUTH", "observer", newUser("observer"));

@@ -69,4 +69,9 @@ final class Login implements Principal {
     public boolean has(Access access) {
         return control.isExempt(caller()) || caller().has(access);
     }
+
+    @Override
+    public boolean hasRateLimit() {
+        return caller().user().getLimits().getRequestsPerSecond() != 0;
+    }
 }

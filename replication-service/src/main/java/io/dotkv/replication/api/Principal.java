@@ -21,4 +21,9 @@ public interface Principal {
 
     /** For what depends on stored data. What an operation names was checked before it began. */
     boolean has(Access access);
+
+    /** Whether only so many of its requests are served in a second. */
+    default boolean hasRateLimit() {
+        return false;
+    }
 }

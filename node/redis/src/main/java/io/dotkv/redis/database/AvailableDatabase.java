@@ -69,7 +69,7 @@ final class AvailableDatabase implements Database {
                 || !scope.writes()
                 || scope.instantMillis() != 0
                 || scope.keys().size() > MAX_BATCHED_KEYS
-                || caller.tellsOwnWritesApart()) {
+                || caller.needsOwnCommits()) {
             return false;
         }
         ProgramPath path = pathOf(scope);

@@ -19,6 +19,9 @@ public final class Errors {
             "CROSSSLOT Keys in request don't hash to the same slot. This is the strict database: select another one, or move it with "
                     + "the option --redis-strict-database of the nodes");
 
+    /** The beginning of the reply of a killed script or function. */
+    public static final String KILLED = "ERR Script killed by user with ";
+
     private static final Logger LOG = LoggerFactory.getLogger(Errors.class);
 
     private Errors() {}

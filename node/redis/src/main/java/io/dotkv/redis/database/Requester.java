@@ -129,9 +129,12 @@ public final class Requester {
         onDone = listener;
     }
 
-    /** Whether someone sees its operations, and would take the writes of a shared commit for its own. */
-    boolean tellsOwnWritesApart() {
-        return onDone != null;
+    /**
+     * Whether its scripts must not share a commit. Whoever sees its operations would take all writes of that commit for
+     * its own. And a refusal for its rate would undo the scripts on which that rate was spent.
+     */
+    boolean needsOwnCommits() {
+        return onDone != null || Objects.requireNonNull(context).caller().hasRateLimit();
     }
 
     /** Any thread. */

@@ -77,7 +77,9 @@ final class ScriptBatch {
                     replies.add(reply);
                     replyBytes += Reply.weightBytes(reply);
                     hasScriptFailed = Reply.isFault(reply) || run.hasFailed();
+                    // A killed script is the last, or else the failure of a later one would make it run again.
                     return !hasScriptFailed
+                            && !Errors.hasCode(reply, Errors.KILLED)
                             && replies.size() < members.size()
                             && replyBytes < MAX_REPLY_BYTES
                             && run.isSmall()

@@ -2,6 +2,7 @@ package io.dotkv.redis.script;
 
 import io.dotkv.commands.CommandException;
 import io.dotkv.kernel.ByteBudget;
+import io.dotkv.redis.database.Errors;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -157,7 +158,7 @@ final class ScriptBudget {
 
     private CommandException errorOf(Excess what) {
         String error = switch (what) {
-            case KILLED -> "ERR Script killed by user with " + killedBy.get() + "...";
+            case KILLED -> Errors.KILLED + killedBy.get() + "...";
             case COMPUTING -> COMPUTED_TOO_LONG + millis(limits.computingNanos()) + LESS_WORK;
             case TOTAL_TIME -> "ERR the script has run for more than " + millis(limits.totalNanos()) + LESS_WORK;
             case OWN_MEMORY ->

@@ -30,6 +30,7 @@ public final class ScriptPipeline {
             if (command == null
                     || !command.has(CommandSpec.Flag.SCRIPT)
                     || bytes > MAX_BYTES
+                    || (!taken.isEmpty() && isFunction(request) != isFunction(taken.getFirst()))
                     || RequestRules.refusal(session, command, request) != null) {
                 break;
             }
@@ -48,6 +49,11 @@ public final class ScriptPipeline {
             taken.add(request);
         }
         return taken;
+    }
+
+    /** A forwarded pipeline is killed as its first request is, so functions and scripts do not mix. */
+    private static boolean isFunction(Request request) {
+        return request.name().startsWith("fcall");
     }
 
     /**

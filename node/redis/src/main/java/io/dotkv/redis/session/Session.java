@@ -117,7 +117,8 @@ public final class Session {
             isClosed = true;
             dispatcher.stop();
             unblock(null);
-            reset();
+            // The database stays selected, because scripts that their home has refused may yet begin here.
+            endModes();
             tellOfNextRequest(false);
         }
     }
@@ -149,11 +150,15 @@ public final class Session {
 
     /** Ends the session's transaction and subscriptions, and selects database 0 and RESP2. */
     public void reset() {
+        endModes();
+        caller.select(0);
+        protocol = 2;
+    }
+
+    private void endModes() {
         List.copyOf(resets).forEach(Runnable::run);
         queueing = null;
         readsAtReplicas = false;
-        caller.select(0);
-        protocol = 2;
     }
 
     /** Adds an action that runs at each {@link #reset}, and when the session closes. */

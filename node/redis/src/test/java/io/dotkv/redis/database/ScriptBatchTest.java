@@ -149,6 +149,34 @@ class ScriptBatchTest {
         assertThat(Duration.ofNanos(redis.time().monotonicNanos() - beganNanos)).isLessThan(Duration.ofSeconds(6));
     }
 
+    @Test
+    void aKilledScriptDoesNotRunAgainWhenALaterOneFails() {
+        AtomicInteger runs = new AtomicInteger();
+        define(
+                "killed",
+                (_, _, _) ->
+                        CompletableFuture.completedFuture(new Reply.Failed(Errors.KILLED + runs.incrementAndGet())));
+        redis.loseCommands(command -> command.verb().name().equals("decr"));
+
+        assertThat(together(COUNT, "KILLED x 1 n", "EVAL decr 1 n").getLast()).startsWith("-TRYAGAIN");
+        assertThat(runs).hasValue(1);
+    }
+
+    @Test
+    void aPipelineThatItsHomeRefusesStaysInItsDatabaseAfterItsClientHasLeft() {
+        Session leaving = redis.client(1, 2).session();
+        var _ = redis.host(0).finish();
+
+        leaving.submit(requestOf(COUNT));
+        leaving.submit(requestOf(COUNT));
+        leaving.dispatch();
+        leaving.close();
+        redis.pass(Duration.ofSeconds(2));
+
+        client.expect("GET n > 0");
+        redis.client(0, 2).expect("GET n > 2");
+    }
+
     private void define(String name, Handler.OnKeys script) {
         client.session()
                 .commands()
@@ -156,9 +184,11 @@ class ScriptBatchTest {
     }
 
     private static CompletionStage<Reply> call(Session session, Keyspace keyspace, String command) {
-        return session.call(
-                keyspace,
-                new Request(Stream.of(command.split(" ", -1)).map(Bytes::utf8).toList()));
+        return session.call(keyspace, requestOf(command));
+    }
+
+    private static Request requestOf(String line) {
+        return new Request(Stream.of(line.split(" ", -1)).map(Bytes::utf8).toList());
     }
 
     /** Sends each request on a connection of its own. */
