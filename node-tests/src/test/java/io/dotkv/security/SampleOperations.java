@@ -18,6 +18,7 @@ import io.dotkv.replication.api.CountCopies;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.FeedOperation;
 import io.dotkv.replication.api.FunctionCatalog;
+import io.dotkv.replication.api.ListFewKeys;
 import io.dotkv.replication.api.ListRequest;
 import io.dotkv.replication.api.LockOperation;
 import io.dotkv.replication.api.Operation;
@@ -62,6 +63,7 @@ final class SampleOperations {
                                 new FeedOperation.ListGroups(new ListRequest(Bytes.EMPTY, "", 1, 0)),
                                 new AdminOperation.GetRegionLag(),
                                 new CountCopies(new TreeMap<>(), 1, 0),
+                                new ListFewKeys(List.of(0), Consistency.ONE, 0),
                                 new CommitCommands(new StagedWrites(false), Consistency.ONE, 1, 0, new ProgramEpochs()),
                                 new Operation.Session()))
                 .flatMap(List::stream)

@@ -25,6 +25,9 @@ public enum Feature {
     /** Replicas promise epochs, so that a partition has one home at a time. */
     HOME_EPOCHS(7),
 
+    /** A storage names the keys of all small databases in one call. */
+    FEW_KEYS(7),
+
     /** A database can be partitioned by slot, or as one piece. */
     PARTITION_RULES(7);
 

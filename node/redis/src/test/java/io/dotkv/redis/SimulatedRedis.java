@@ -98,6 +98,7 @@ public final class SimulatedRedis implements AutoCloseable {
     private Predicate<Command> isLost = _ -> false;
     private Predicate<Command> isDelayed = _ -> false;
     private Duration delay = Duration.ZERO;
+    private Duration answerDelay = Duration.ZERO;
     private Predicate<Command> isIntruded = _ -> false;
     private @Nullable Command intruder;
     private KeyspaceSettings settings = KeyspaceSettings.DEFAULT;
@@ -132,6 +133,11 @@ public final class SimulatedRedis implements AutoCloseable {
     /** What the nodes have done so far. */
     public CountingNodes.Cost cost() {
         return replicas.cost();
+    }
+
+    /** How many cursors the engines have opened so far. */
+    public long cursors() {
+        return replicas.cursors();
     }
 
     /** How many operations the sessions of a node have given to its client API. */
@@ -199,6 +205,11 @@ public final class SimulatedRedis implements AutoCloseable {
     public void delayCommands(Predicate<Command> chosen, Duration by) {
         isDelayed = chosen;
         delay = by;
+    }
+
+    /** The next operation with commands runs at once, and its answer comes so much later. */
+    public void delayNextAnswerOfCommands(Duration by) {
+        answerDelay = by;
     }
 
     /** From now on all storages refuse what clients add. */
@@ -269,6 +280,12 @@ public final class SimulatedRedis implements AutoCloseable {
                     isDelayed = _ -> false;
                     return CompletableFuture.supplyAsync(() -> operation, task -> time.schedule(task, delay.toNanos()))
                             .thenCompose(late -> execute(context, late));
+                }
+                if (operation instanceof RunCommands && !answerDelay.isZero()) {
+                    long nanos = answerDelay.toNanos();
+                    answerDelay = Duration.ZERO;
+                    return api.execute(context, operation)
+                            .thenApplyAsync(result -> result, task -> time.schedule(task, nanos));
                 }
                 Command first = intruder;
                 if (first != null && operation instanceof RunCommands run && hasCommand(run, isIntruded)) {

@@ -32,6 +32,7 @@ public sealed interface Operation<R>
                 BatchOperation,
                 StrictOperation,
                 LockOperation,
+                ListFewKeys,
                 FeedOperation,
                 AdminOperation,
                 BackupOperation {

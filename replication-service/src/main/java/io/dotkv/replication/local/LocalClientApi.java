@@ -11,6 +11,7 @@ import io.dotkv.replication.api.CommitCommands;
 import io.dotkv.replication.api.CountCopies;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.FeedOperation;
+import io.dotkv.replication.api.ListFewKeys;
 import io.dotkv.replication.api.LockOperation;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.Principal;
@@ -87,6 +88,7 @@ public final class LocalClientApi implements ClientApi {
             case CountCopies count -> layer.admin().count(count);
             case StrictOperation<?> onGroup -> strict.begin(caller, onGroup);
             case LockOperation<?> lock -> locks.begin(lock);
+            case ListFewKeys list -> layer.list(list);
             case BackupOperation<?> backup -> backups.begin(backup);
             case AdminOperation<?> admin -> administer(admin);
             case Operation.Session _ -> new CompletableFuture<>();

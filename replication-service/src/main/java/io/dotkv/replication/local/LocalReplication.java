@@ -18,6 +18,7 @@ import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Evictions;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.KeyContent;
+import io.dotkv.replication.api.ListFewKeys;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.PlainValues;
 import io.dotkv.replication.api.PullPrompt;
@@ -37,6 +38,7 @@ import io.dotkv.replication.api.StorageDirectory;
 import io.dotkv.replication.backup.Backups;
 import io.dotkv.replication.command.CommandRequests;
 import io.dotkv.replication.coordinate.ContentRead;
+import io.dotkv.replication.coordinate.FewKeysListing;
 import io.dotkv.replication.coordinate.JoinedRow;
 import io.dotkv.replication.coordinate.PendingRead;
 import io.dotkv.replication.coordinate.PendingScan;
@@ -61,6 +63,7 @@ import io.dotkv.replication.route.TopologyTracker;
 import io.dotkv.replication.rule.RuleChanges;
 import io.dotkv.replication.strict.GroupSweeper;
 import io.dotkv.replication.strict.StrictKeys;
+import io.dotkv.storage.api.FewKeys;
 import io.dotkv.storage.api.Storage;
 import java.util.List;
 import java.util.Objects;
@@ -347,6 +350,10 @@ public final class LocalReplication implements Replication, AutoCloseable {
         }
         return CompletableFuture.supplyAsync(() -> own.scrub(job, listener), ports.scheduler()::execute)
                 .thenCompose(Function.identity());
+    }
+
+    CompletionStage<Result<FewKeys>> list(ListFewKeys operation) {
+        return new FewKeysListing(scans, ports.scheduler()).start(operation);
     }
 
     /** The version of the layout that this node knows; 0 while no cluster has formed. */

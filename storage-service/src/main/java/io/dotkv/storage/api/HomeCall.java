@@ -150,4 +150,14 @@ public sealed interface HomeCall<R> extends StorageCall.Timed<R> {
 
     /** Asks what a storage has of a database, once all its replicas have stored the placements of this layout. */
     record FindRemains(long placement, int database, long deadlineNanos) implements HomeCall<Remains> {}
+
+    /**
+     * Asks for the keys that small databases have in some partitions.
+     *
+     * @param databases may include {@link FewKeys#STRICT}
+     * @param isLocal whether it is enough that the replicas vote in their own region
+     */
+    record FindFewKeys(
+            long placement, List<Integer> databases, List<PartitionId> partitions, boolean isLocal, long deadlineNanos)
+            implements HomeCall<FewKeys> {}
 }

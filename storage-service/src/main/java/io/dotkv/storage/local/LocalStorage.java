@@ -188,6 +188,7 @@ public final class LocalStorage implements Storage {
             case HomeCall.FindRemains it ->
                 it.answeredBy(byReader(state ->
                         new RemainsSearch(engine, programs, hints, assigned, environment.clock()).find(state, it)));
+            case HomeCall.FindFewKeys it -> it.answeredBy(byReader(state -> new FewKeysSearch(engine, state).find(it)));
             case HomeCall<R> it -> {
                 copies.request();
                 yield unlessClosed(state -> commands.call(state, it));

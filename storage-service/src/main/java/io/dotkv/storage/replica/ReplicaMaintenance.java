@@ -13,6 +13,7 @@ import io.dotkv.storage.feed.history.HistorySweep;
 import io.dotkv.storage.replica.pull.CatchUp;
 import io.dotkv.storage.replica.store.EventLog;
 import io.dotkv.storage.replica.write.ChangedKeys;
+import io.dotkv.storage.replica.write.EmptyDatabases;
 import io.dotkv.storage.replica.write.RowWriter;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -105,6 +106,11 @@ public final class ReplicaMaintenance {
     /** Which rows have changed lately. Any thread. */
     public ChangedKeys changedKeys() {
         return rows.staging().changedKeys();
+    }
+
+    /** Any thread. */
+    public EmptyDatabases emptyDatabases() {
+        return rows.staging().emptyDatabases();
     }
 
     /**

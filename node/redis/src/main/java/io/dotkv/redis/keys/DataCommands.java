@@ -68,6 +68,7 @@ public final class DataCommands {
         CopyCommands.addTo(table);
         AlgebraRequest.addTo(table);
         KeyspaceCommands.addTo(table);
+        Flush.addTo(table);
         new CursorScan(bookmarks).addTo(table);
         BitOperation.addTo(table);
         HyperLogLogCommands.addTo(table);

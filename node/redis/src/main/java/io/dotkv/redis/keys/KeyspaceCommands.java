@@ -1,26 +1,19 @@
 package io.dotkv.redis.keys;
 
-import io.dotkv.commands.Argument;
-import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Glob;
 import io.dotkv.commands.Reply;
-import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.database.Errors;
-import io.dotkv.redis.database.KeyProgram;
 import io.dotkv.redis.database.Keyspace;
 import io.dotkv.redis.database.ReplyRoom;
-import io.dotkv.redis.database.Scope;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.CommandSpec.Flag;
 import io.dotkv.redis.session.CommandTable;
 import io.dotkv.redis.session.Handler;
 import io.dotkv.redis.session.KeyPositions;
 import io.dotkv.redis.session.Session;
-import io.dotkv.redis.session.StepEvents;
-import io.dotkv.replication.api.Access;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -28,9 +21,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,8 +43,6 @@ final class KeyspaceCommands {
         table.add(listing("keys", 2, KeyspaceCommands::keys));
         table.add(listing("dbsize", 1, (session, _, eachPage) -> size(session, eachPage)));
         table.add(listing("randomkey", 1, (session, _, eachPage) -> randomKey(session, eachPage)));
-        table.add(flushing("flushdb", session -> List.of(session.database())), StepEvents.NONE);
-        table.add(flushing("flushall", session -> session.databases().numbers()), StepEvents.NONE);
     }
 
     static CommandSpec reading(String name, int arity, Handler.Local handler) {
@@ -90,7 +79,7 @@ final class KeyspaceCommands {
      * database of the strict keys, the only kind that is {@linkplain Keyspace#isTentative tentative}, is refused. It
      * may use only one key, or the keys with one hash tag such as <code>{bank}</code>, and a listing concerns all keys.
      */
-    private static CompletionStage<Void> beforeListing(Keyspace keyspace) {
+    static CompletionStage<Void> beforeListing(Keyspace keyspace) {
         Errors.orThrow(keyspace.isTentative() ? Errors.CROSSSLOT : Reply.OK);
         keyspace.requireTimeToList();
         return keyspace.commitSoFar();
@@ -147,52 +136,5 @@ final class KeyspaceCommands {
 
     private static @Nullable Bytes pick(List<Bytes> keys, RandomSource random) {
         return keys.isEmpty() ? null : keys.get(random.nextInt(keys.size()));
-    }
-
-    /**
-     * Defines {@code FLUSHDB} or {@code FLUSHALL}. Inside a program, the keys of the program's database are deleted as
-     * a part of that program. A separate delete would wait for the latches that the program itself holds.
-     */
-    private static CommandSpec flushing(String name, Function<Session, List<Integer>> databases) {
-        Handler.Local alone = (session, request) -> flush(session, request, databases.apply(session), null);
-        Handler.OnKeys nested = (session, request, keyspace) ->
-                beforeListing(keyspace).thenCompose(_ -> flush(session, request, databases.apply(session), keyspace));
-        return new CommandSpec(name, -1, Set.of(Flag.WRITE), KeyPositions.NONE, new Handler.TwoWays(alone, nested));
-    }
-
-    private static CompletionStage<Reply> flush(
-            Session session, Request request, List<Integer> databases, @Nullable Keyspace outer) {
-        List<String> options = request.after(0).stream().map(Argument::option).toList();
-        if (options.size() > 1 || !List.of("sync", "async").containsAll(options)) {
-            throw CommandException.syntax();
-        }
-        AtomicBoolean isBegun = new AtomicBoolean();
-        CompletionStage<Void> flushed = CompletableFuture.completedFuture(null);
-        for (int database : databases) {
-            session.databases().requireOpen(session.caller(), database);
-            flushed = flushed.thenCompose(
-                    _ -> session.caller().require(Access.Role.READ_WRITE, database, List.of(Bytes.EMPTY)));
-        }
-        for (int database : databases) {
-            flushed = flushed.thenCompose(_ -> KeyListing.all(session, database).forEach(page -> {
-                if (outer != null) {
-                    outer.requireTimeToList();
-                }
-                isBegun.set(true);
-                KeyProgram delete = keyspace -> {
-                    keyspace.stepsOf(request.name());
-                    return EachKeyCommands.sum(Verbs.DEL, page.names(), keyspace)
-                            .thenApply(Reply::of);
-                };
-                return outer != null && outer.database() == database
-                        ? delete.run(outer)
-                        : session.databases()
-                                .get(database)
-                                .run(session.caller(), new Scope(page.names(), true, true), delete)
-                                .thenApply(Errors::orThrow);
-            }));
-        }
-        return flushed.handle((_, thrown) ->
-                thrown == null ? Reply.OK : isBegun.get() ? Errors.partly(Errors.of(thrown)) : Errors.of(thrown));
     }
 }

@@ -26,6 +26,7 @@ import io.dotkv.replication.api.Access;
 import io.dotkv.replication.api.ClientApi;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.ContextToken;
+import io.dotkv.replication.api.ListFewKeys;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.PageToken;
 import io.dotkv.replication.api.Principal;
@@ -33,6 +34,7 @@ import io.dotkv.replication.api.RequestContext;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.api.ScanPage;
+import io.dotkv.storage.api.FewKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -76,6 +78,9 @@ class LatchedRunTest {
                 CompletableFuture<Result<R>> page = new CompletableFuture<>();
                 var _ = time.schedule(() -> page.complete(new Result.Done<>((R) ENDLESS)), TimeUnit.SECONDS.toNanos(1));
                 return page;
+            }
+            if (operation instanceof ListFewKeys) {
+                return Result.done((R) FewKeys.UNKNOWN);
             }
             List<? extends KeyRequest> commands = ((RunCommands) operation).requests();
             commands.forEach(request -> verbs.add(

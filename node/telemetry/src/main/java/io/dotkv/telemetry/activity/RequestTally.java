@@ -12,6 +12,7 @@ import io.dotkv.replication.api.CommitCommands;
 import io.dotkv.replication.api.CountCopies;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.FeedOperation;
+import io.dotkv.replication.api.ListFewKeys;
 import io.dotkv.replication.api.LockOperation;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.RequestContext;
@@ -77,7 +78,8 @@ public final class RequestTally {
         return switch (operation) {
             case Operation.Write _, Operation.Read _, RunCommands _, Operation.ReadContent _, Operation.Scan _ -> true;
             case LockOperation.ListLocks _, FeedOperation.ListGroups _, FeedOperation.Follow _ -> false;
-            case StrictOperation<?> _, LockOperation<?> _, FeedOperation<?> _, Operation.Invalid<?> _ -> true;
+            case ListFewKeys _, StrictOperation<?> _, LockOperation<?> _, FeedOperation<?> _, Operation.Invalid<?> _ ->
+                true;
             case Operation.Explain _, Operation.Session _, Operation.Authorize _, CommitCommands _, CountCopies _ ->
                 false;
             case BatchOperation<?> _, AdminOperation<?> _, BackupOperation<?> _ -> false;

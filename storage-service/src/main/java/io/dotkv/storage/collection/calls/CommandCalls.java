@@ -94,7 +94,8 @@ public final class CommandCalls {
                                 it.write().key(), replica.unconfirmed().upTo(it.write())))));
             case HomeCall.CheckLatches it -> it.answeredBy(done(LatchCalls.check(state, it, clock)));
             case HomeCall.Poll it -> it.answeredBy(epochs.poll(state, it).thenApply(Outcome::done));
-            case HomeCall.FindRemains _ -> throw new IllegalArgumentException("a reader has to answer " + call);
+            case HomeCall.FindRemains _, HomeCall.FindFewKeys _ ->
+                throw new IllegalArgumentException("a reader has to answer " + call);
             case HomeCall.PrepareStop it -> it.answeredBy(done(epochs.prepareStop(state)));
             case HomeCall.ListUnreplicated it -> it.answeredBy(done(programs.unreplicated()));
             case HomeCall.ReportLoad it ->

@@ -49,6 +49,7 @@ public final class HomeCallCodec {
     private static final String CHECK_LATCHES = ".checklatches";
     private static final String DRAIN = ".drain";
     private static final String FIND_REMAINS = ".findremains";
+    private static final String FIND_FEW_KEYS = ".findfewkeys";
     private static final String POLL = ".poll";
     private static final String PREPARE_STOP = ".preparestop";
     private static final String REPORT_LOAD = ".reportload";
@@ -150,6 +151,12 @@ public final class HomeCallCodec {
                         request(it, FIND_REMAINS, NO_KEY, Argument.of(it.database()))
                                 .build(),
                         (reply, _) -> remainsIn(reply)));
+            case HomeCall.FindFewKeys it ->
+                it.answeredBy(transport.send(
+                        NO_KEY,
+                        request(it, FIND_FEW_KEYS, NO_KEY, FewKeysCodec.encode(it))
+                                .build(),
+                        (reply, _) -> FewKeysCodec.decodeAnswer(bytesIn(reply))));
             case HomeCall.PrepareStop it ->
                 it.answeredBy(transport.send(
                         NO_KEY,
@@ -309,6 +316,10 @@ public final class HomeCallCodec {
                 reply(
                         storage.call(new HomeCall.FindRemains(placement, databaseIn(command), deadlineNanos)),
                         remains -> Reply.of(Bytes.utf8(remains.name())));
+            case FIND_FEW_KEYS ->
+                reply(
+                        storage.call(FewKeysCodec.decodeCall(word(command, 0), placement, deadlineNanos)),
+                        found -> Reply.of(FewKeysCodec.encode(found)));
             case PREPARE_STOP ->
                 reply(
                         storage.call(new HomeCall.PrepareStop(placement, deadlineNanos)),

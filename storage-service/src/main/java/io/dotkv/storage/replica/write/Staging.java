@@ -33,6 +33,7 @@ public final class Staging {
     private final List<Event> named = new ArrayList<>();
     private final List<Key> restated = new ArrayList<>();
     private final ChangedKeys changedKeys = new ChangedKeys();
+    private final EmptyDatabases emptyDatabases = new EmptyDatabases();
     private final RowSummaries summaries = new RowSummaries();
     private final WatchStamps stamps = new WatchStamps();
     private final RollbackLog rollbackLog = new RollbackLog();
@@ -118,6 +119,11 @@ public final class Staging {
     /** Of the batches so far. Any thread. */
     public ChangedKeys changedKeys() {
         return changedKeys;
+    }
+
+    /** Any thread. */
+    public EmptyDatabases emptyDatabases() {
+        return emptyDatabases;
     }
 
     /** Of the rows that the batches so far have written. */
@@ -289,6 +295,9 @@ public final class Staging {
             Key key = entry.getKey();
             RowChange change = entry.getValue();
             changedKeys.add(key);
+            if (!change.after().isEmpty()) {
+                emptyDatabases.storing(key);
+            }
             addRow(batch, keys, key, change);
             expiries.move(key, change.dueBeforeMillis(key), change.before(), change.after());
             summaries.written(key, change.after());
@@ -339,6 +348,7 @@ public final class Staging {
 
     /** The engine has the batch. */
     public void written() {
+        emptyDatabases.written();
 
         changes = Map.of();
         hasGroups = false;

@@ -23,6 +23,7 @@ import io.dotkv.proto.storage.v1.ExecuteRequest;
 import io.dotkv.storage.api.CommittedProgram;
 import io.dotkv.storage.api.EpochRequest;
 import io.dotkv.storage.api.Execution;
+import io.dotkv.storage.api.FewKeys;
 import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.HomeEpoch;
 import io.dotkv.storage.api.HomePromise;
@@ -119,6 +120,10 @@ class CallsOnTheWireTest {
                         ".drain",
                         ".drain",
                         ".reportload 2 300");
+        HomeCall.FindFewKeys find = new HomeCall.FindFewKeys(
+                1, List.of(0, 3, FewKeys.STRICT), List.of(new PartitionId(200)), true, DEADLINE);
+        cross(find, FewKeys.UNKNOWN);
+        cross(find, new FewKeys(new TreeMap<>(Map.of(0, List.of(PROGRAM.key()), FewKeys.STRICT, List.of()))));
         cross(
                 new HomeCall.FetchUnconfirmed(1, new KeyDot(PROGRAM.key(), PROGRAM.event()), DEADLINE),
                 Optional.of(writes));

@@ -1,0 +1,134 @@
+package io.dotkv.redis.keys;
+
+import io.dotkv.commands.Argument;
+import io.dotkv.commands.CommandException;
+import io.dotkv.commands.Reply;
+import io.dotkv.commands.verbs.Verbs;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DatabaseKeys;
+import io.dotkv.kernel.Key;
+import io.dotkv.redis.Request;
+import io.dotkv.redis.cluster.SlotSet;
+import io.dotkv.redis.database.Errors;
+import io.dotkv.redis.database.KeyNames;
+import io.dotkv.redis.database.KeyProgram;
+import io.dotkv.redis.database.Keyspace;
+import io.dotkv.redis.database.Scope;
+import io.dotkv.redis.session.CommandSpec;
+import io.dotkv.redis.session.CommandSpec.Flag;
+import io.dotkv.redis.session.CommandTable;
+import io.dotkv.redis.session.Handler;
+import io.dotkv.redis.session.KeyPositions;
+import io.dotkv.redis.session.Session;
+import io.dotkv.redis.session.StepEvents;
+import io.dotkv.replication.api.Access;
+import io.dotkv.replication.api.ListFewKeys;
+import io.dotkv.storage.api.FewKeys;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One run of {@code FLUSHDB} or {@code FLUSHALL}. It sends a {@code DEL} for each key to the key's home, so all that
+ * holds for a {@code DEL} holds for a flush. One round trip finds the keys of all small databases, and only the others
+ * are listed page by page.
+ *
+ * <p>Inside a program, the keys of the program's database are deleted as a part of that program. A separate delete
+ * would wait for the latches that the program itself holds.
+ */
+final class Flush {
+
+    private final Session session;
+    private final Request request;
+    private final @Nullable Keyspace outer;
+    private boolean isBegun;
+
+    private Flush(Session session, Request request, @Nullable Keyspace outer) {
+        this.session = session;
+        this.request = request;
+        this.outer = outer;
+    }
+
+    static void addTo(CommandTable table) {
+        table.add(command("flushdb", session -> List.of(session.database())), StepEvents.NONE);
+        table.add(command("flushall", session -> session.databases().numbers()), StepEvents.NONE);
+    }
+
+    private static CommandSpec command(String name, Function<Session, List<Integer>> databases) {
+        Handler.Local alone = (session, request) -> new Flush(session, request, null).run(databases.apply(session));
+        Handler.OnKeys nested = (session, request, keyspace) -> KeyspaceCommands.beforeListing(keyspace)
+                .thenCompose(_ -> new Flush(session, request, keyspace).run(databases.apply(session)));
+        return new CommandSpec(name, -1, Set.of(Flag.WRITE), KeyPositions.NONE, new Handler.TwoWays(alone, nested));
+    }
+
+    private CompletionStage<Reply> run(List<Integer> databases) {
+        List<String> options = request.after(0).stream().map(Argument::option).toList();
+        if (options.size() > 1 || !List.of("sync", "async").containsAll(options)) {
+            throw CommandException.syntax();
+        }
+        databases.forEach(database -> session.databases().requireOpen(session.caller(), database));
+        return inTurn(
+                        databases,
+                        database -> session.caller().require(Access.Role.READ_WRITE, database, List.of(Bytes.EMPTY)))
+                .thenCompose(_ -> session.execute(new ListFewKeys(
+                        databases.stream().map(this::storedNumber).toList(),
+                        session.databases().settings().level(),
+                        session.databases().deadlineNanos())))
+                .thenApply(Errors::orThrow)
+                .thenCompose(few -> inTurn(databases, database -> empty(database, few)))
+                .handle((_, thrown) ->
+                        thrown == null ? Reply.OK : isBegun ? Errors.partly(Errors.of(thrown)) : Errors.of(thrown));
+    }
+
+    private static CompletionStage<?> inTurn(List<Integer> databases, IntFunction<CompletionStage<?>> step) {
+        CompletionStage<?> done = CompletableFuture.completedFuture(null);
+        for (int database : databases) {
+            done = done.thenCompose(_ -> step.apply(database));
+        }
+        return done;
+    }
+
+    private int storedNumber(int database) {
+        return session.caller().isStrict(database) ? FewKeys.STRICT : database;
+    }
+
+    private CompletionStage<?> empty(int database, FewKeys few) {
+        List<Key> keys = few.byDatabase().get(storedNumber(database));
+        if (keys == null) {
+            return KeyListing.all(session, database).forEach(page -> delete(database, page.names()));
+        }
+        session.databases().requireOpen(session.caller(), database);
+        SlotSet slots = session.share().covered();
+        return delete(
+                database,
+                keys.stream()
+                        .map(DatabaseKeys::nameOf)
+                        .filter(KeyNames::isValid)
+                        .filter(slots::hasKey)
+                        .toList());
+    }
+
+    private CompletionStage<?> delete(int database, List<Bytes> names) {
+        if (outer != null) {
+            outer.requireTimeToList();
+        }
+        if (names.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        isBegun = true;
+        KeyProgram delete = keyspace -> {
+            keyspace.stepsOf(request.name());
+            return EachKeyCommands.sum(Verbs.DEL, names, keyspace).thenApply(Reply::of);
+        };
+        return outer != null && outer.database() == database
+                ? delete.run(outer)
+                : session.databases()
+                        .get(database)
+                        .run(session.caller(), new Scope(names, true, true), delete)
+                        .thenApply(Errors::orThrow);
+    }
+}

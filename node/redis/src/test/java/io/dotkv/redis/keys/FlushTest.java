@@ -1,0 +1,87 @@
+package io.dotkv.redis.keys;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dotkv.commands.verbs.Verbs;
+import io.dotkv.kernel.DatabaseKeys;
+import io.dotkv.redis.SessionClient;
+import io.dotkv.redis.SimulatedRedis;
+import java.time.Duration;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+class FlushTest {
+
+    @AutoClose
+    private final SimulatedRedis redis = new SimulatedRedis();
+
+    private final SessionClient client = redis.client();
+
+    @Test
+    void anEmptyClusterCostsOneOperationAndNoCursor() {
+        client.expect("FLUSHALL > OK");
+        int operations = redis.operations(0);
+        long cursors = redis.cursors();
+        client.expect("FLUSHALL > OK");
+        assertThat(redis.operations(0) - operations).isOne();
+        assertThat(redis.cursors() - cursors).isZero();
+    }
+
+    @Test
+    void aSmallClusterOpensCursorsOnlyWhereItsKeysAre() {
+        client.expect("FLUSHALL > OK\nSELECT 5 > OK\nMSET a 1 b 2 > OK");
+        int operations = redis.operations(0);
+        long cursors = redis.cursors();
+        client.expect("FLUSHALL > OK");
+        assertThat(redis.operations(0) - operations).isEqualTo(2);
+        assertThat(redis.cursors() - cursors).isLessThanOrEqualTo(2 * 3);
+        client.expect("DBSIZE > 0");
+    }
+
+    @Test
+    void eachDatabaseIsFlushedAgainAfterItWasFoundEmpty() {
+        for (int database = 0; database < DatabaseKeys.COUNT; database++) {
+            redis.client(database, database).expect("FLUSHALL > OK\nSET k v > OK\nFLUSHALL ASYNC > OK\nGET k > null");
+        }
+    }
+
+    @Test
+    void aLargeFlushHasNoLimitOfTime() {
+        for (int first = 0; first < 3_000; first += 100) {
+            client.expect(IntStream.range(first, first + 100)
+                    .mapToObj(number -> " k" + number + " v")
+                    .collect(Collectors.joining("", "MSET", " > OK")));
+        }
+        redis.delayNextAnswerOfCommands(Duration.ofMinutes(11));
+        client.send("FLUSHDB");
+        redis.pass(Duration.ofMinutes(11));
+        assertThat(client.read()).isEqualTo("OK");
+        client.expect("DBSIZE > 0");
+    }
+
+    @Test
+    void aWatchEndsOnlyIfItsKeyExisted() {
+        SessionClient other = redis.client(1, 0);
+        client.expect("SET k v > OK\nWATCH k > OK");
+        other.expect("WATCH absent > OK");
+        redis.client(2, 0).expect("FLUSHALL > OK");
+        assertThat(client.exec("INCR k")).isEqualTo("null");
+        assertThat(other.exec("INCR absent")).isEqualTo("[1]");
+    }
+
+    @Test
+    void aTransactionFlushesItsOwnEarlierWrites() {
+        client.expect("FLUSHALL > OK");
+        assertThat(client.exec("SET a 1", "INCRBY n 5", "FLUSHALL", "INCR n", "GET a"))
+                .isEqualTo("[OK, 5, OK, 1, null]");
+    }
+
+    @Test
+    void aLostDeleteFailsTheFlush() {
+        client.expect("SET k v > OK");
+        redis.loseCommands(command -> command.verb().equals(Verbs.DEL));
+        assertThat(client.call("FLUSHDB")).startsWith("-");
+    }
+}
