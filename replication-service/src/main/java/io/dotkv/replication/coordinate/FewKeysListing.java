@@ -74,7 +74,7 @@ public record FewKeysListing(RequestPorts port, Scheduler scheduler) {
         for (int number = 0; number < topology.partitioning().partitions(); number++) {
             PartitionId partition = new PartitionId(number);
             List<ReplicaClient> readers = topology.rotated(partition, level);
-            if (readers.size() < level.required(readers.size()) || readers.isEmpty()) {
+            if (readers.size() < level.required(readers.size())) {
                 return new LinkedHashMap<>();
             }
             readers.forEach(reader ->

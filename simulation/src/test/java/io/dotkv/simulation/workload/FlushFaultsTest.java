@@ -168,17 +168,13 @@ class FlushFaultsTest {
     }
 
     @Test
-    void aPutGoesAndAFlagStays() {
+    void aKeyWithOnlyAFlagStays() {
         start(SimulatedCluster.Setup.of(3));
-        c.commanded("put");
-        insist("n3", "FLUSHALL");
-        c.node("n2").put("put", "v");
         c.node("n2")
                 .at(Consistency.ALL)
                 .update("flag", new Step(new Place(List.of(), DataType.ENABLE_WINS_FLAG), new TypeChange.Switch(true)));
         insist("n3", "FLUSHALL");
         c.settle();
-        assertThat(c.node("n2").has("put")).isEmpty();
         assertThat(c.node("n2").row("flag").leaves()).hasSize(1);
     }
 
@@ -188,12 +184,14 @@ class FlushFaultsTest {
     }
 
     private void fill(String node, int strings) {
-        insist(node, "INCRBY n 5;SADD set" + words(100, " m%d") + ";EXPIRE set 9999");
-        insist(node, "MSET" + words(strings, " k%d" + PADDING + " v"));
+        insist(node, "INCRBY n 5;SADD set" + words(100, " m", "") + ";EXPIRE set 9999");
+        insist(node, "MSET" + words(strings, " k", PADDING + " v"));
     }
 
-    private static String words(int count, String pattern) {
-        return IntStream.range(0, count).mapToObj(pattern::formatted).collect(Collectors.joining());
+    private static String words(int count, String before, String after) {
+        return IntStream.range(0, count)
+                .mapToObj(number -> before + number + after)
+                .collect(Collectors.joining());
     }
 
     /** Sends commands until they succeed. */

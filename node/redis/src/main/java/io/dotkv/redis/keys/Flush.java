@@ -13,6 +13,7 @@ import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.database.KeyNames;
 import io.dotkv.redis.database.KeyProgram;
 import io.dotkv.redis.database.Keyspace;
+import io.dotkv.redis.database.Requester;
 import io.dotkv.redis.database.Scope;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.CommandSpec.Flag;
@@ -22,9 +23,11 @@ import io.dotkv.redis.session.KeyPositions;
 import io.dotkv.redis.session.Session;
 import io.dotkv.redis.session.StepEvents;
 import io.dotkv.replication.api.Access;
+import io.dotkv.replication.api.KeyPlace;
 import io.dotkv.replication.api.ListFewKeys;
 import io.dotkv.storage.api.FewKeys;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -99,7 +102,7 @@ final class Flush {
     private CompletionStage<?> empty(int database, FewKeys few) {
         List<Key> keys = few.byDatabase().get(storedNumber(database));
         if (keys == null) {
-            return KeyListing.all(session, database).forEach(page -> delete(database, page.names()));
+            return emptyByPages(database);
         }
         session.databases().requireOpen(session.caller(), database);
         SlotSet slots = session.share().covered();
@@ -112,6 +115,17 @@ final class Flush {
                         .toList());
     }
 
+    /** It has no limit of time, which would leave a large database half flushed. */
+    private CompletionStage<?> emptyByPages(int database) {
+        KeyListing listing = KeyListing.all(session, database);
+        KeyPlace[] at = {KeyPlace.START};
+        return Requester.repeat(() -> listing.page(at[0], KeyListing.MAX_PAGE_KEYS)
+                .thenCompose(page -> {
+                    at[0] = Objects.requireNonNullElse(page.next(), at[0]);
+                    return delete(database, page.names()).thenApply(_ -> !page.isLast());
+                }));
+    }
+
     private CompletionStage<?> delete(int database, List<Bytes> names) {
         if (outer != null) {
             outer.requireTimeToList();
@@ -120,6 +134,7 @@ final class Flush {
             return CompletableFuture.completedFuture(null);
         }
         isBegun = true;
+
         KeyProgram delete = keyspace -> {
             keyspace.stepsOf(request.name());
             return EachKeyCommands.sum(Verbs.DEL, names, keyspace).thenApply(Reply::of);

@@ -62,6 +62,14 @@ class FlushTest {
     }
 
     @Test
+    void theKeysOfOneTagAreFlushedUnderItsLatch() {
+        client.expect(IntStream.range(0, 800)
+                .mapToObj(number -> " {t}" + number + " v")
+                .collect(Collectors.joining("", "MSET", " > OK")));
+        redis.client(1, 0).expect("FLUSHDB > OK\nDBSIZE > 0");
+    }
+
+    @Test
     void aWatchEndsOnlyIfItsKeyExisted() {
         SessionClient other = redis.client(1, 0);
         client.expect("SET k v > OK\nWATCH k > OK");
