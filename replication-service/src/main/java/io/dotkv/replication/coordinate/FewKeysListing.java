@@ -20,12 +20,16 @@ import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Carries out a {@link ListFewKeys}. It asks all replicas that a scan at its level could ask, and tells nothing unless
  * all of them answer. So it names each key that such a scan would find, and needs no rules for quorums. Any thread.
  */
 public record FewKeysListing(RequestPorts port, Scheduler scheduler) {
+
+    /** The first search after a start opens thousands of cursors, and scans in its place would open them again. */
+    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     public CompletionStage<Result<FewKeys>> start(ListFewKeys operation) {
         Topology topology = port.topology().get();
@@ -42,7 +46,7 @@ public record FewKeysListing(RequestPorts port, Scheduler scheduler) {
         }
         CompletableFuture<Result<FewKeys>> result = new CompletableFuture<>();
         GatheredAnswers.<FewKeys>askWithin(
-                PendingScan.HEDGE_NANOS,
+                PATIENCE_NANOS,
                 List.copyOf(shares.sequencedKeySet()),
                 scheduler,
                 (replica, taker) -> replica.callHome(
