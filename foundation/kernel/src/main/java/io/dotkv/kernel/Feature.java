@@ -27,6 +27,9 @@ public enum Feature {
     /** A storage can list or count keys one partition after the other. */
     PARTITION_WALKS(7),
 
+    /** A storage names the keys of all small databases in one call. */
+    FEW_KEYS(7),
+
     /** A database can be partitioned by slot, or as one piece. */
     PARTITION_RULES(7);
 

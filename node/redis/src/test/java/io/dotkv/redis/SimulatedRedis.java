@@ -99,6 +99,7 @@ public final class SimulatedRedis implements AutoCloseable {
     private Predicate<Command> isLost = _ -> false;
     private Predicate<Command> isDelayed = _ -> false;
     private Duration delay = Duration.ZERO;
+    private Duration answerDelay = Duration.ZERO;
     private Predicate<Command> isIntruded = _ -> false;
     private @Nullable Command intruder;
     private KeyspaceSettings settings = KeyspaceSettings.DEFAULT;
@@ -212,6 +213,11 @@ public final class SimulatedRedis implements AutoCloseable {
         delay = by;
     }
 
+    /** The next operation with commands runs at once, and its answer comes so much later. */
+    public void delayNextAnswerOfCommands(Duration by) {
+        answerDelay = by;
+    }
+
     /** From now on all storages refuse what clients add. */
     public void fillStorages() {
         IntStream.range(0, NAMES.size()).forEach(replicas::fill);
@@ -281,6 +287,12 @@ public final class SimulatedRedis implements AutoCloseable {
                     isDelayed = _ -> false;
                     return CompletableFuture.supplyAsync(() -> operation, task -> time.schedule(task, delay.toNanos()))
                             .thenCompose(late -> execute(context, late));
+                }
+                if (operation instanceof RunCommands && !answerDelay.isZero()) {
+                    long nanos = answerDelay.toNanos();
+                    answerDelay = Duration.ZERO;
+                    return api.execute(context, operation)
+                            .thenApplyAsync(result -> result, task -> time.schedule(task, nanos));
                 }
                 Command first = intruder;
                 if (first != null && operation instanceof RunCommands run && hasCommand(run, isIntruded)) {

@@ -33,6 +33,7 @@ public sealed interface Operation<R>
                 BatchOperation,
                 StrictOperation,
                 LockOperation,
+                ListFewKeys,
                 FeedOperation,
                 AdminOperation,
                 BackupOperation {
