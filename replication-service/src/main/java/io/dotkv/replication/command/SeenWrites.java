@@ -123,8 +123,7 @@ final class SeenWrites extends Timers.Alarm {
     private void resend() {
         if (isOfProgram && resends.isDone()) {
             resends = CompletableFuture.allOf(writes.stream()
-                    .map(write -> new UnconfirmedResend(
-                                    home, replicasOf(write), targets.topology().placement(), deadlineNanos)
+                    .map(write -> new UnconfirmedResend(home, replicasOf(write), targets.topology(), deadlineNanos)
                             .upTo(write))
                     .toArray(CompletableFuture<?>[]::new));
         }

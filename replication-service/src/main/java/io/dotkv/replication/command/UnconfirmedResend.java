@@ -2,6 +2,8 @@ package io.dotkv.replication.command;
 
 import com.google.common.collect.Lists;
 import io.dotkv.replication.route.ReplicaClient;
+import io.dotkv.replication.route.Topology;
+import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.KeyDot;
 import io.dotkv.storage.api.Outcome;
@@ -18,11 +20,11 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * @param replicas those of the key, including the home
  */
-record UnconfirmedResend(ReplicaClient home, List<ReplicaClient> replicas, long placement, long deadlineNanos) {
+record UnconfirmedResend(ReplicaClient home, List<ReplicaClient> replicas, Topology topology, long deadlineNanos) {
     /** Tries once, for this write and the earlier ones. Completes when a majority has them, or all calls have ended. */
     CompletableFuture<Void> upTo(KeyDot write) {
         CompletableFuture<Void> ended = new CompletableFuture<>();
-        home.callHome(new HomeCall.FetchUnconfirmed(placement, write, deadlineNanos), outcome -> {
+        home.callHome(new HomeCall.FetchUnconfirmed(topology.placement(), write, deadlineNanos), outcome -> {
             List<ReplicaClient> others = replicas.stream()
                     .filter(each -> !each.equals(home) && each.responds())
                     .toList();
@@ -38,11 +40,12 @@ record UnconfirmedResend(ReplicaClient home, List<ReplicaClient> replicas, long 
     }
 
     private void send(PackedWrites writes, List<ReplicaClient> others, CompletableFuture<Void> ended) {
+        long placement = topology.placement();
         AtomicInteger needed = new AtomicInteger(replicas.size() / 2 + (replicas.contains(home) ? 0 : 1));
         AtomicInteger unanswered = new AtomicInteger(others.size());
         for (ReplicaClient other : others) {
             other.applyAll(new Requests.ApplyAll(placement, writes, deadlineNanos), outcome -> {
-                if (outcome instanceof Outcome.Done && needed.decrementAndGet() == 0) {
+                if (counts(outcome) && needed.decrementAndGet() == 0) {
                     home.confirmed(
                             placement, Lists.transform(writes.all(), each -> KeyDot.of(each.delta())), deadlineNanos);
                     ended.complete(null);
@@ -51,5 +54,11 @@ record UnconfirmedResend(ReplicaClient home, List<ReplicaClient> replicas, long 
                 }
             });
         }
+    }
+
+    /** After a newer {@linkplain Confirmation#fence fence}, a replica that has confirmed may have lost its disk. */
+    private boolean counts(Outcome<Confirmation> outcome) {
+        return outcome instanceof Outcome.Done<Confirmation>(Confirmation confirmation)
+                && confirmation.fence() <= topology.agreement().state().version();
     }
 }

@@ -44,6 +44,7 @@ public record FewKeysListing(RequestPorts port, Scheduler scheduler) {
         if (databases.isEmpty() || shares.isEmpty() || !port.admission().enter(0)) {
             return Result.done(FewKeys.UNKNOWN);
         }
+        long nowNanos = port.clock().monotonicNanos();
         CompletableFuture<Result<FewKeys>> result = new CompletableFuture<>();
         GatheredAnswers.<FewKeys>askWithin(
                 PATIENCE_NANOS,
@@ -55,7 +56,7 @@ public record FewKeysListing(RequestPorts port, Scheduler scheduler) {
                                 databases,
                                 Objects.requireNonNull(shares.get(replica)),
                                 isLocal,
-                                operation.deadlineNanos()),
+                                nowNanos + Math.min(PATIENCE_NANOS, operation.deadlineNanos() - nowNanos)),
                         taker),
                 answers -> {
                     port.admission().leave(0);

@@ -63,6 +63,7 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
     private final Topology topology;
     private final Consistency level;
     private final ScanCoordination coordination;
+    private volatile long askedNanos;
     /** Null if the page is in the order of the keys. */
     private final @Nullable WalkRounds walk;
 
@@ -158,6 +159,10 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
         if (isExpired(nowNanos)) {
             decide(coordination::expired);
             return;
+        } else if (walk != null && nowNanos - askedNanos < HEDGE_NANOS / 2) {
+            // The page of a walk has several rounds, and the present one has only just begun.
+            decide(List::of, alarmNanos(askedNanos));
+            return;
         }
         decide(
                 () -> {
@@ -195,7 +200,10 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
     @Override
     protected void carryOut(ScanEffect effect) {
         switch (effect) {
-            case ScanEffect.Fetch fetch -> fetch(fetch);
+            case ScanEffect.Fetch fetch -> {
+                askedNanos = port.clock().monotonicNanos();
+                fetch(fetch);
+            }
             case ScanEffect.Answer page
             when scan.listing() != null -> answer(new Result.Done<>(new ScanPage(keysOf(page))));
             case ScanEffect.Answer(List<KeyedRow> rows, Optional<Key> after) ->

@@ -174,7 +174,7 @@ public final class ReplicaWrites {
     }
 
     /** Answers whether a replica that votes has an attempt of a write. */
-    public CompletionStage<Outcome<Boolean>> find(StorageState state, Requests.FindWrite request) {
+    public CompletionStage<Outcome<Boolean>> find(StorageState state, Requests.FindWrite request, RowFetches fetches) {
         return switch (state.find(request.key(), request.placement(), Vote.LOCAL)) {
             case StorageState.NotTaken(Refusal refusal) -> CompletableFuture.completedFuture(Outcome.refused(refusal));
             case StorageState.Found found -> {
@@ -185,7 +185,12 @@ public final class ReplicaWrites {
                         () -> replica.isAbandoned()
                                 ? Outcome.refused(state.notVoting(replica.partition()))
                                 : Outcome.done(replica.localWrites().repeatable(name, request.key()) != null));
-                found.shard().submit(call);
+                // The write may still be waiting for its row.
+                fetches.submit(
+                        call,
+                        new RowFetches.RowNeeds(List.of(request.key()), List.of(), 0),
+                        state::partitionOf,
+                        () -> found.shard().submit(call));
                 yield call.answer();
             }
         };

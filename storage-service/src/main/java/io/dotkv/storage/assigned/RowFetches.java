@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
  * Brings rows into the caches on many threads, so that a shard does not read a slow disk for one row after the other.
  * A fetch is only a hint. The shard reads each row itself, so a fetch that fails or is outdated changes no answer.
  *
- * <p>A task is queued after all earlier tasks of its holder, and after those that write one of its keys.
+ * <p>A task is queued after all earlier tasks of its holder, and after those that write one of its keys. Releases of
+ * latches and commits do not pass here.
  *
  * <p>Any thread; never waits for the disk.
  */

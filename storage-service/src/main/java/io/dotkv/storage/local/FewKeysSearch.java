@@ -4,6 +4,7 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.ports.Clock;
 import io.dotkv.storage.api.FewKeys;
 import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.Outcome;
@@ -22,7 +23,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Finds the keys of small databases in a storage. It reads the disk, so it runs on a reader. */
-record FewKeysSearch(Engine engine, StorageState state) {
+record FewKeysSearch(Engine engine, StorageState state, Clock clock) {
 
     /** A database is small while its keys weigh no more than this: about a thousand short keys. */
     private static final int DATABASE_BYTES = 64 << 10;
@@ -45,6 +46,9 @@ record FewKeysSearch(Engine engine, StorageState state) {
         SortedMap<Integer, List<Key>> found = new TreeMap<>();
         try {
             for (int database : call.databases()) {
+                if (clock.monotonicNanos() - call.deadlineNanos() >= 0) {
+                    return Outcome.refused(state.expired());
+                }
                 keysOf(database, replicas).ifPresent(keys -> found.put(database, keys));
             }
         } catch (DamagedDataException e) {

@@ -195,7 +195,8 @@ public final class LocalStorage implements Storage {
             case HomeCall.FindRemains it ->
                 it.answeredBy(byReader(state ->
                         new RemainsSearch(engine, programs, hints, assigned, environment.clock()).find(state, it)));
-            case HomeCall.FindFewKeys it -> it.answeredBy(byReader(state -> new FewKeysSearch(engine, state).find(it)));
+            case HomeCall.FindFewKeys it ->
+                it.answeredBy(byReader(state -> new FewKeysSearch(engine, state, environment.clock()).find(it)));
             case HomeCall<R> it -> {
                 copies.request();
                 yield unlessClosed(state -> commands.call(state, it));
@@ -208,7 +209,8 @@ public final class LocalStorage implements Storage {
             case Requests.Absorb it -> it.answeredBy(absorb(it.message()));
             case Requests.Digest it -> it.answeredBy(answer(state -> snapshotReads.digest(state, it)));
             case Requests.Damaged it -> it.answeredBy(done(quarantine.first(DAMAGED_AT_ONCE)));
-            case Requests.FindWrite it -> it.answeredBy(unlessClosed(state -> writes.find(state, it)));
+            case Requests.FindWrite it ->
+                it.answeredBy(unlessClosed(state -> writes.find(state, it, rowReaders.fetches())));
             case Requests.Mend it -> it.answeredBy(unlessClosed(state -> writes.mend(state, it)));
             case Requests.KeepHint it -> it.answeredBy(byReader(state -> hintCalls.keep(state, it)));
             case Requests.NextHints it -> it.answeredBy(byReader(state -> hintCalls.next(state, it)));

@@ -26,6 +26,7 @@ import io.dotkv.replication.api.Access;
 import io.dotkv.replication.api.KeyPlace;
 import io.dotkv.replication.api.ListFewKeys;
 import io.dotkv.storage.api.FewKeys;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -77,14 +78,24 @@ final class Flush {
         return inTurn(
                         databases,
                         database -> session.caller().require(Access.Role.READ_WRITE, database, List.of(Bytes.EMPTY)))
-                .thenCompose(_ -> session.execute(new ListFewKeys(
-                        databases.stream().map(this::storedNumber).toList(),
-                        session.databases().settings().level(),
-                        session.databases().deadlineNanos())))
-                .thenApply(Errors::orThrow)
-                .thenCompose(few -> inTurn(databases, database -> empty(database, few)))
+                .thenCompose(_ -> emptyAll(databases))
                 .handle((_, thrown) ->
                         thrown == null ? Reply.OK : isBegun ? Errors.partly(Errors.of(thrown)) : Errors.of(thrown));
+    }
+
+    /** Small databases come first, because their lists would grow stale while a large one is emptied. */
+    private CompletionStage<?> emptyAll(List<Integer> databases) {
+        return session.execute(new ListFewKeys(
+                        databases.stream().map(this::storedNumber).toList(),
+                        session.databases().settings().level(),
+                        session.databases().deadlineNanos()))
+                .thenApply(Errors::orThrow)
+                .thenCompose(few -> inTurn(
+                        databases.stream()
+                                .sorted(Comparator.comparing(
+                                        database -> !few.byDatabase().containsKey(storedNumber(database))))
+                                .toList(),
+                        database -> empty(database, few)));
     }
 
     private static CompletionStage<?> inTurn(List<Integer> databases, IntFunction<CompletionStage<?>> step) {
