@@ -13,6 +13,7 @@ import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.redis.database.Database;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.StagedWrites;
@@ -787,11 +788,13 @@ class AtomicProgramsTest {
         ProgramClient client = client("n1");
         List<CompletionStage<Reply>> scripts = Stream.generate(
                         () -> client.script(KEYS, keyspace -> call(keyspace, each("incr KEY"))))
-                .limit(40)
+                .limit(4 * Database.MAX_SCRIPTS)
                 .toList();
         c.await(scripts.getFirst());
 
-        assertThat(run("n1", List.of("incr h")).getFirst()).isIn(Reply.of(2), Reply.of(3), Reply.of(4));
+        assertThat(run("n1", List.of("incr h")).getFirst())
+                .as("waits for at most one commit")
+                .isIn(Reply.of(2), Reply.of(2 + Database.MAX_SCRIPTS));
         scripts.forEach(c::await);
         c.close();
     }

@@ -221,6 +221,9 @@ class ElementRowsTest {
     void doubledIncrementsCountOnceAfterAMoveAndInABackup() {
         run("hset", "k-hash", IntStream.range(0, 140).boxed().toArray());
         run("zadd", "k-scores", IntStream.range(100, 240).boxed().toArray());
+        // A replica that lacked the collections would write into the rows of their keys: see decision 0014.
+        c.passUntil(() -> Stream.of("k-hash", "k-scores")
+                .noneMatch(key -> c.node("n3").row(key).leaves().isEmpty()));
         c.cut("n3", "n1", "n2");
         c.pass(20 * SECOND);
         addAtBothSides("incrbyfloat", "k-float", "%s");
