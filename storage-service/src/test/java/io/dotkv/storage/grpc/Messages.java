@@ -165,7 +165,7 @@ public final class Messages {
                 random.nextLong(),
                 new ScanRange(Samples.bytes(random, 5), Samples.bytes(random, 5), random.nextInt(2) == 0),
                 random.nextInt(2) == 0,
-                ScanMode.values()[random.nextInt(ScanMode.values().length)]);
+                List.of(ScanMode.values()).get(random.nextInt(ScanMode.values().length)));
     }
 
     static Assignment mandate(RandomSource random) {
