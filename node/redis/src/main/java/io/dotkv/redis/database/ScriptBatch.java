@@ -25,6 +25,11 @@ final class ScriptBatch {
     /** No further script begins after this time, because replies and other clients wait for the commit. */
     private static final long MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
+    /** The first scripts have more time, so that a cold or busy node still shares its commits. */
+    private static final int FIRST_SCRIPTS = 12;
+
+    private static final long MAX_FIRST_NANOS = 4 * MAX_NANOS;
+
     private static final long MAX_REPLY_BYTES = 1 << 20;
 
     private final AvailableDatabase database;
@@ -72,7 +77,7 @@ final class ScriptBatch {
 
     /** A fault in the result keeps the run from committing. */
     private CompletionStage<Reply> runMembers(LatchedRun run) {
-        long untilNanos = database.nowNanos() + MAX_NANOS;
+        long beganNanos = database.nowNanos();
         return Requester.repeat(() -> runNext(run).thenApply(reply -> {
                     replies.add(reply);
                     replyBytes += Reply.weightBytes(reply);
@@ -83,7 +88,8 @@ final class ScriptBatch {
                             && replies.size() < members.size()
                             && replyBytes < MAX_REPLY_BYTES
                             && run.isSmall()
-                            && database.nowNanos() - untilNanos < 0;
+                            && database.nowNanos() - beganNanos
+                                    < (replies.size() < FIRST_SCRIPTS ? MAX_FIRST_NANOS : MAX_NANOS);
                 }))
                 .thenApply(_ -> Reply.isFault(replies.getLast()) ? replies.getLast() : Reply.OK);
     }
