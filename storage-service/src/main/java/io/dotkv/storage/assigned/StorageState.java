@@ -17,6 +17,7 @@ import io.dotkv.storage.api.Vote;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.shard.Shard;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,6 +37,7 @@ public final class StorageState {
     private final Partitioning partitioning;
     private final @Nullable Replica[] replicas;
     private final List<Replica> held;
+    private final BitSet joining = new BitSet();
     private final List<Shard> shards;
     private final AtomicLongMap<Refusal.Reason> refusals;
     private final KeyEstimate keyEstimate;
@@ -80,6 +82,7 @@ public final class StorageState {
         for (Replica replica : held) {
             replicas[replica.partition().number()] = replica;
         }
+        assignment.held().forEach(each -> joining.set(each.partition().number(), each.joining()));
     }
 
     public KeyEstimate keyEstimate() {
@@ -141,6 +144,11 @@ public final class StorageState {
     public Lookup find(PartitionId partition) {
         Replica replica = replicaOf(partition);
         return replica == null ? new NotTaken(notHeld(partition)) : found(replica);
+    }
+
+    /** Whether the partition is moving to this storage. */
+    public boolean isJoining(PartitionId partition) {
+        return joining.get(partition.number());
     }
 
     /** See {@link FarGaps}. */

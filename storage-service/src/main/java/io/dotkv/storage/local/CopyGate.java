@@ -19,14 +19,17 @@ import java.util.function.Supplier;
 
 /**
  * Lets requests go first while a partition is copied to this storage: after each message of rows the copies rest for
- * two milliseconds for each request that came since the message before, up to 19 times the time that the message took.
+ * two milliseconds for each request that came since the message before, up to a multiple of the message's time.
  * The rests of concurrent copies add up. It also counts what is copied in both directions.
  *
  * <p>Any thread.
  */
 final class CopyGate {
-    /** Under full load, all copies together work for a twentieth of the time. */
-    private static final long REST = 19;
+    /** Under full load, all moves together work for a twentieth of the time. */
+    private static final long REST_OF_MOVE = 19;
+
+    /** A refill gets a third of the time, because its partition lacks a replica until it ends. */
+    private static final long REST_OF_REFILL = 2;
 
     private static final long REST_NANOS_OF_REQUEST = 2_000_000;
 
@@ -89,7 +92,8 @@ final class CopyGate {
     }
 
     /** Absorbs a message; its outcome comes after the rest. */
-    CompletionStage<Outcome<Integer>> absorb(Supplier<CompletionStage<Outcome<Integer>>> work) {
+    CompletionStage<Outcome<Integer>> absorb(Supplier<CompletionStage<Outcome<Integer>>> work, boolean isMove) {
+        long rest = isMove ? REST_OF_MOVE : REST_OF_REFILL;
         long startNanos = clock.monotonicNanos();
         return work.get().thenCompose(outcome -> {
             // Not only those during the message: clients that wait for it send none.
@@ -102,7 +106,7 @@ final class CopyGate {
             long tookNanos = clock.monotonicNanos() - startNanos;
             var _ = timer.schedule(
                     () -> rested.complete(outcome),
-                    afterRest(Math.min(REST * tookNanos, meanwhile * REST_NANOS_OF_REQUEST)));
+                    afterRest(Math.min(rest * tookNanos, meanwhile * REST_NANOS_OF_REQUEST)));
             return rested;
         });
     }

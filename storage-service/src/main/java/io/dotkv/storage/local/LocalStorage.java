@@ -308,7 +308,9 @@ public final class LocalStorage implements Storage {
             Supplier<CompletionStage<Outcome<Integer>>> work = () -> writes.absorb(state, message)
                     .whenComplete((outcome, failure) ->
                             copies.received(message, replica.reading().voting()));
-            return message instanceof PullMessage.Rows ? copies.absorb(work) : work.get();
+            return message instanceof PullMessage.Rows
+                    ? copies.absorb(work, state.isJoining(message.partition()))
+                    : work.get();
         });
     }
 

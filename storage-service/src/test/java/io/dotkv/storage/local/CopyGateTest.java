@@ -15,10 +15,11 @@ class CopyGateTest {
     private final CopyGate pace = new CopyGate(time, time);
 
     /** How long a message takes whose work takes ten milliseconds. */
-    private long millis(int requests) {
+    private long millis(int requests, boolean isMove) {
         long start = time.monotonicNanos();
         CompletableFuture<Outcome<Integer>> work = new CompletableFuture<>();
-        CompletableFuture<Outcome<Integer>> taken = pace.absorb(() -> work).toCompletableFuture();
+        CompletableFuture<Outcome<Integer>> taken =
+                pace.absorb(() -> work, isMove).toCompletableFuture();
         time.schedule(
                 () -> {
                     IntStream.range(0, requests).forEach(each -> pace.request());
@@ -27,6 +28,17 @@ class CopyGateTest {
                 10 * MILLI);
         time.runUntil(taken::isDone, 1_000 * MILLI);
         return (time.monotonicNanos() - start) / MILLI;
+    }
+
+    private long millis(int requests) {
+        return millis(requests, true);
+    }
+
+    @Test
+    void aRefillKeepsAThirdOfTheTime() {
+        assertThat(millis(0, false)).isEqualTo(10);
+        assertThat(millis(5, false)).isEqualTo(20);
+        assertThat(millis(500, false)).isEqualTo(30);
     }
 
     @Test
