@@ -125,7 +125,7 @@ public final class LocalStorage implements Storage {
         }
         this.readers =
                 new ReadWorkers(environment.workers().readers(settings.threads().readers()));
-        this.rowReaders = new RowReaders(engine, environment.workers(), settings);
+        this.rowReaders = new RowReaders(engine, environment.workers(), settings, readers);
         this.rounds = new JointRounds(shards, settings.shards(), engineHealth);
         this.programs = new StagedPrograms(
                 engine, engineHealth, rounds, environment.workers().timer());
@@ -190,7 +190,7 @@ public final class LocalStorage implements Storage {
             }
             case Requests.Execute it -> {
                 copies.request();
-                yield it.answeredBy(unlessClosed(state -> commands.call(state, it, rowReaders.fetches(), readers)));
+                yield it.answeredBy(unlessClosed(state -> commands.call(state, it, rowReaders.ofCommands())));
             }
             case HomeCall.FindRemains it ->
                 it.answeredBy(byReader(state ->

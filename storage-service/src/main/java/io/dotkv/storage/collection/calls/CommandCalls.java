@@ -34,8 +34,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -136,32 +134,29 @@ public final class CommandCalls {
         return CompletableFuture.completedFuture(Outcome.done(answer));
     }
 
-    /** @param readers read the rows of a pipeline that only reads, so that several processors share such work */
     public CompletionStage<Outcome<List<Execution>>> call(
-            StorageState state, Requests.Execute request, RowFetches fetches, Executor readers) {
+            StorageState state, Requests.Execute request, CommandReaders readers) {
         shared.programs().called(request);
         if (shared.drain().refuses(state, request) || writes(request)) {
-            return answerOrQueue(state, request, List.of(), fetches);
+            return answerOrQueue(state, request, List.of(), readers);
         }
         List<Execution> done = new ArrayList<>();
         boolean isCold = runAtOnce(state, request, done, true);
-        if (isCold && request.requests().size() > 1 && !fetches.areInUse()) {
-            try {
-                return CompletableFuture.supplyAsync(
-                                () -> clock.monotonicNanos() - request.deadlineNanos() <= 0
-                                        && runAtOnce(state, request, done, false),
-                                readers)
-                        .thenCompose(_ -> answerOrQueue(state, request, done, fetches));
-            } catch (RejectedExecutionException e) {
-                // The shard reads the rows.
-            }
+        if (isCold && request.requests().size() > 1 && !readers.fetches().areInUse()) {
+            // If the readers refuse the work, the shard reads the rows.
+            return readers.answers()
+                    .apply(() -> Outcome.done(clock.monotonicNanos() - request.deadlineNanos() <= 0
+                            && runAtOnce(state, request, done, false)))
+                    .thenCompose(read -> read instanceof Outcome.Unknown<Boolean>(String trouble)
+                            ? CompletableFuture.completedFuture(Outcome.unknown(trouble))
+                            : answerOrQueue(state, request, done, readers));
         }
-        return answerOrQueue(state, request, done, fetches);
+        return answerOrQueue(state, request, done, readers);
     }
 
     /** @param done the requests that have run without the shard */
     private CompletionStage<Outcome<List<Execution>>> answerOrQueue(
-            StorageState state, Requests.Execute request, List<Execution> done, RowFetches fetches) {
+            StorageState state, Requests.Execute request, List<Execution> done, CommandReaders readers) {
         // Checked again: a drain that has begun meanwhile may not have seen the latches that were just acquired.
         if (shared.drain().refuses(state, request)) {
             return CompletableFuture.completedFuture(Outcome.refused(state.homeMoves()));
@@ -173,9 +168,10 @@ public final class CommandCalls {
             case StorageState.NotTaken(Refusal refusal) -> CompletableFuture.completedFuture(Outcome.refused(refusal));
             case StorageState.Found found -> {
                 CommandTask task = new CommandTask(found, request, shared, hasRoom.getAsBoolean());
-                if (fetches.areInUse()) {
-                    fetches.submit(task, needsOf(request), state::partitionOf, task::submit);
+                if (readers.fetches().areInUse()) {
+                    readers.fetches().submit(task, needsOf(request), state::partitionOf, task::submit);
                 } else {
+                    readers.preloads().begin(state, request.requests(), task.reached());
                     task.submit();
                 }
                 yield keepingDeltas(request, task.answer());
