@@ -90,7 +90,8 @@ final class CursorScan {
         table.add(KeyspaceCommands.reading("scan", -2, (session, request) -> {
             Asked asked = read(session, request);
             SlotSet slots = session.share().scan();
-            return asked.cursor() == 0 ? list(asked, KeyPlace.START, slots) : resume(asked);
+            // No node gives a cursor with the highest bit, so a search for it would end at the start too.
+            return asked.cursor() <= 0 ? list(asked, KeyPlace.START, slots) : resume(asked);
         }));
     }
 
