@@ -81,6 +81,12 @@ final class SimulatedStorage implements Storage {
                                 there)));
             // The storage answers the other calls to a home without checking their deadline, so that deadline need not
             // be converted to the storage's clock.
+            case HomeCall.FindFewKeys it ->
+                it.answeredBy(unlessLate(
+                        "FindFewKeys",
+                        it,
+                        there -> new HomeCall.FindFewKeys(
+                                it.placement(), it.databases(), it.partitions(), it.isLocal(), there)));
             case HomeCall<R> it -> unlessLate(it.getClass().getSimpleName(), it, _ -> it);
             case Requests.Scan it ->
                 send(
