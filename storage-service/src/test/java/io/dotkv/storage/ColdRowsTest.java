@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -174,6 +175,19 @@ class ColdRowsTest {
 
         assertThat(second).isNotDone();
         assertThat(replies(second)).containsExactly(Reply.of(4));
+    }
+
+    @Test
+    void theSearchForAWriteWaitsBehindItsFetch() {
+        Key key = Key.of("a");
+        long deadlineNanos = time.monotonicNanos() + SECOND;
+        storage.mutate(
+                new Requests.Mutate(1, key, Optional.of(Bytes.utf8("v")), Optional.empty(), "id", deadlineNanos),
+                new StorageRig.Told());
+        engine.isSlow = false;
+        var found = storage.call(new Requests.FindWrite(1, key, "id", deadlineNanos));
+        time.runFor(SECOND);
+        assertThat(found).isCompletedWithValue(Outcome.done(true));
     }
 
     @Test
