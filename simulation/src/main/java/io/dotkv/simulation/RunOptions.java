@@ -16,7 +16,7 @@ import java.util.function.Consumer;
  * @param trace is told each line of the trace
  * @param regions whether the nodes are in regions, whose number and sizes the seed determines
  * @param rules whether the seed determines how each database is partitioned and the budget of the logs, and one
- *     database changes its rule
+ *     database changes its rule. Each third seed then also has disks that read slowly
  */
 public record RunOptions(
         OptionalInt nodes,

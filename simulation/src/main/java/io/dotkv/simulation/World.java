@@ -90,6 +90,11 @@ public final class World implements SimulationContext {
         history.follow(firstRules);
         this.invariants = new InvariantMonitor(history, shape, trace);
         addNodes(options.engine());
+        // In a run that is calm inside its regions, a slow request would seem to have waited for another region.
+        if (options.rules() && seed % 3 == 0 && !shape.regions().isCalmInside()) {
+            trace.event("", "the disks read slowly");
+            nodes.forEach(node -> node.disk().slowDownReads());
+        }
         lateNodes().forEach(SimulatedNode::withhold);
         this.operator = shape.members().isNone() ? Optional.empty() : Optional.of(new Operator(this));
     }

@@ -79,6 +79,16 @@ class RunTest {
     }
 
     @Test
+    void everythingHoldsWithDisksThatReadSlowly() {
+        RunOptions options = RunOptions.defaults().withNodes(3).withRules().with(RunOptions.Workload.ORDER);
+        for (long seed = 3; seed <= Soak.size(3, 60); seed += 3) {
+            assertThat(WatchedRun.of(seed, options).violations())
+                    .as("dotkv sim --nodes 3 --rules --workload order --seed %d", seed)
+                    .isEmpty();
+        }
+    }
+
+    @Test
     void everythingHoldsWhileLargeCollectionsAreDeleted() {
         LongStream.iterate(2_000_000, seed -> seed + 1)
                 .filter(DeletingClient::takesPart)

@@ -67,7 +67,8 @@ public final class SimulateCommand extends ConsoleCommand {
     @Option(
             names = "--rules",
             description =
-                    "Partition each database by key, slot or database, and change the rule of one during the faults.")
+                    "Partition each database by key, slot or database, and change the rule of one during the faults. "
+                            + "Each third seed also has disks that read slowly.")
     private boolean rules;
 
     @Option(

@@ -142,6 +142,11 @@ final class MountedDisk {
         }
 
         @Override
+        public boolean readsSlowly() {
+            return disk.readsSlowly();
+        }
+
+        @Override
         public void write(Batch batch, boolean sync) {
             writeEngine(() -> super.write(batch, sync));
         }

@@ -10,6 +10,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The data of a machine that survives its processes: the data of the engine, which can be lost until it is
@@ -26,6 +27,7 @@ public final class SimulatedDisk implements Pace {
     private int losses;
     private Trouble trouble = Trouble.NONE;
     private long slowNanos;
+    private @Nullable SlowReads slowReads;
     private int writesUntilDeath;
 
     // The small files. A process reads and writes them through its MountedDisk.
@@ -76,6 +78,11 @@ public final class SimulatedDisk implements Pace {
     /** From now on every write takes so much longer. */
     public void slowDown(long nanos) {
         slowNanos = nanos;
+    }
+
+    /** From now on reads are slow most of the time, and end in any order. */
+    public void slowDownReads() {
+        slowReads = new SlowReads(random.fork());
     }
 
     /** The process dies at the write so many writes from now, before it is done, within it, or just after. */
@@ -186,6 +193,10 @@ public final class SimulatedDisk implements Pace {
         }
     }
 
+    boolean readsSlowly() {
+        return slowReads != null && slowReads.areSlowNow();
+    }
+
     boolean misses() {
         return random.nextInt(100) < profile.missPercent;
     }
@@ -197,6 +208,12 @@ public final class SimulatedDisk implements Pace {
 
     @Override
     public long readNanos() {
-        return Long.remainderUnsigned(random.nextLong(), profile.readNanos + slowNanos + 1);
+        return Long.remainderUnsigned(random.nextLong(), profile.readNanos + slowNanos + 1)
+                + (slowReads == null ? 0 : slowReads.delayNanos());
+    }
+
+    @Override
+    public boolean readsOvertake() {
+        return slowReads != null;
     }
 }

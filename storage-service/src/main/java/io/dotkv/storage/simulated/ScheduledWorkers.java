@@ -27,6 +27,11 @@ public final class ScheduledWorkers implements Workers {
         /** Until something was read that is not in memory. */
         long readNanos();
 
+        /** Whether a short read may end before a long one that has begun earlier, as it does on several threads. */
+        default boolean readsOvertake() {
+            return false;
+        }
+
         /** Always the same. */
         static Pace of(long writeNanos, long readNanos) {
             record Steady(long writeNanos, long readNanos) implements Pace {}
@@ -85,7 +90,13 @@ public final class ScheduledWorkers implements Workers {
                 throw new RejectedExecutionException("the queue is full, or the worker has stopped");
             }
             waiting.add(work);
-            scheduler.schedule(this::runNext, pace.readNanos());
+            scheduler.schedule(pace.readsOvertake() ? () -> runIfWaiting(work) : this::runNext, pace.readNanos());
+        }
+
+        private void runIfWaiting(Runnable work) {
+            if (waiting.remove(work)) {
+                work.run();
+            }
         }
 
         private void runNext() {
