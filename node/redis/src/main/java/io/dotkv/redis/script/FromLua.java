@@ -34,15 +34,9 @@ final class FromLua {
         return bytes;
     }
 
-    /** The strings of the table at the top. */
+    /** The words of a command, which {@code sandbox.lua} has checked and yielded in a table. */
     Request request() {
-        List<Bytes> words = new ArrayList<>();
-        while (stack.pushItem(words.size() + 1) == LuaType.STRING) {
-            charge(ITEM_BYTES);
-            words.add(string());
-            stack.pop(1);
-        }
-        return new Request(words);
+        return new Request(stack.strings(length -> charge(ITEM_BYTES + length)));
     }
 
     /** The value at the top. */

@@ -7,7 +7,9 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 
 /**
  * The stack of a coroutine. Indexes count from 1 at the bottom, and from -1 at the top. No method runs a metamethod or
@@ -19,6 +21,12 @@ record LuaStack(long address) {
 
     private static final int RESERVED_SLOTS = 8;
     private static final int MAX_LINE_BYTES = 4096;
+    private static final int SHORT_STRING_BYTES = 1024;
+
+    /** Short strings pass through this buffer on their way to Lua, which copies them. */
+    private static final ThreadLocal<MemorySegment> BUFFER =
+            ThreadLocal.withInitial(() -> Arena.ofAuto().allocate(SHORT_STRING_BYTES));
+
     private static final CharMatcher CONTROLS = CharMatcher.javaIsoControl();
 
     /** In the order of Lua's numbers for them. */
@@ -71,6 +79,12 @@ record LuaStack(long address) {
     }
 
     void pushString(Bytes bytes) {
+        if (bytes.length() <= SHORT_STRING_BYTES) {
+            MemorySegment buffer = BUFFER.get();
+            MemorySegment.copy(bytes.array(), 0, buffer, ValueLayout.JAVA_BYTE, 0, bytes.length());
+            LuaFunction.PUSH_STRING.call(address, buffer.address(), bytes.length());
+            return;
+        }
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment copy = arena.allocateFrom(ValueLayout.JAVA_BYTE, bytes.array());
             LuaFunction.PUSH_STRING.call(address, copy.address(), bytes.length());
@@ -117,19 +131,41 @@ record LuaStack(long address) {
         return Double.longBitsToDouble(LuaFunction.TO_NUMBER.call(address, index));
     }
 
-    /** Of a string. */
+    /** Of a string, or of a table without holes. */
     long length(int index) {
         return LuaFunction.LENGTH.call(address, index);
     }
 
     /** The beginning of a string; empty for another value. */
-    @SuppressWarnings("restricted")
     Bytes string(int index, long mostBytes) {
-        if (type(index) != LuaType.STRING) {
-            return Bytes.EMPTY;
+        return type(index) == LuaType.STRING ? copy(index, Math.min(length(index), mostBytes)) : Bytes.EMPTY;
+    }
+
+    /**
+     * The items of the only value on the stack, a table that has nothing but strings.
+     *
+     * @param beforeCopy is told the length of each string, and may refuse it by an exception
+     */
+    List<Bytes> strings(LongConsumer beforeCopy) {
+        int count = (int) length(1);
+        List<Bytes> strings = new ArrayList<>(count);
+        for (int position = 1; position <= count; position++) {
+            LuaFunction.GET_ITEM.call(address, 1, position);
+            long length = length(TOP);
+            beforeCopy.accept(length);
+            strings.add(copy(TOP, length));
+            if (position % RESERVED_SLOTS == 0) {
+                pop(RESERVED_SLOTS);
+            }
         }
-        MemorySegment start = MemorySegment.ofAddress(LuaFunction.TO_STRING.call(address, index, 0));
-        return Bytes.wrap(start.reinterpret(Math.min(length(index), mostBytes)).toArray(ValueLayout.JAVA_BYTE));
+        return strings;
+    }
+
+    private Bytes copy(int index, long length) {
+        byte[] copy = new byte[(int) length];
+        long start = LuaFunction.TO_STRING.call(address, index, 0);
+        MemorySegment.copy(LuaAllocator.MEMORY, ValueLayout.JAVA_BYTE, start, copy, 0, copy.length);
+        return Bytes.wrap(copy);
     }
 
     /** The beginning of a string, with spaces for control characters. */

@@ -30,6 +30,9 @@ final class ScriptBudget {
     /** A stretch of computing below this counts with its elapsed time, which spares a reading of the CPU clock. */
     private static final long SHORT_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
 
+    /** For this long after a reading of the CPU clock, which is a system call, that clock is taken to have run on. */
+    private static final long READING_LASTS_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
     private enum Excess {
         KILLED,
         COMPUTING,
@@ -48,6 +51,7 @@ final class ScriptBudget {
     private long computedNanos;
     private long resumedNanos;
     private long resumedCpuNanos;
+    private long readCpuAtNanos;
     private long pausedNanos;
     private volatile long longestCallNanos;
 
@@ -75,15 +79,22 @@ final class ScriptBudget {
         this.shared = shared;
         this.clocks = clocks;
         this.arrivedNanos = clocks.nanos();
+        this.readCpuAtNanos = arrivedNanos - READING_LASTS_NANOS;
         if (!use(UNIT_BYTES)) {
             throw new CommandException("BUSY too many scripts are running on this node; try again" + MORE_MEMORY);
         }
     }
 
     void resumed() {
-        thread = Thread.currentThread();
-        resumedNanos = clocks.nanos();
-        resumedCpuNanos = clocks.cpuNanos(thread);
+        long nowNanos = clocks.nanos();
+        if (thread.equals(Thread.currentThread()) && nowNanos - readCpuAtNanos < READING_LASTS_NANOS) {
+            resumedCpuNanos += nowNanos - resumedNanos;
+        } else {
+            thread = Thread.currentThread();
+            resumedCpuNanos = clocks.cpuNanos(thread);
+            readCpuAtNanos = nowNanos;
+        }
+        resumedNanos = nowNanos;
         computesUntilNanos = resumedNanos + limits.computingNanos() - computedNanos;
     }
 
@@ -100,7 +111,7 @@ final class ScriptBudget {
 
     /** For how long a script that has been resumed has computed. */
     long spentNanos() {
-        return computedNanos + clocks.cpuNanos(thread) - resumedCpuNanos;
+        return computedNanos + Math.max(0, clocks.cpuNanos(thread) - resumedCpuNanos);
     }
 
     /** Whether a script that has been resumed may go on. */

@@ -251,6 +251,37 @@ class InterpretersTest {
     }
 
     @Test
+    void quickCallsShareAReadingOfTheProcessorsClock() {
+        AtomicLong readings = new AtomicLong();
+        Interpreters counted = new Interpreters(
+                ScriptLimits.of(MEMORY_BYTES), new ScriptClocks(clock::get, _ -> readings.incrementAndGet()));
+
+        run(counted, "for i = 1, 50 do redis.call('ping') end");
+
+        assertThat(calls).hasSize(50);
+        assertThat(readings).hasValue(1);
+    }
+
+    @Test
+    void wordsOfAllLengthsPassInBothDirections() {
+        String source = """
+                local words = {}
+                for i = 1, 1100 do words[i] = string.rep(string.char(i % 256), i - 1) end
+                local echoed = redis.call(unpack(words))
+                for i = 1, #words do assert(echoed[i] == words[i]) end
+                return #echoed
+                """;
+
+        CompletableFuture<Reply> echoed = start(
+                patient,
+                source,
+                call -> CompletableFuture.completedFuture(Reply.array(
+                        call.words().stream().<Reply>map(Reply.Bulk::new).toList())));
+
+        assertThat(echoed.join()).isEqualTo(Reply.of(1100));
+    }
+
+    @Test
     void oneCommandOfAScriptMayTakeAnyTime() throws InterruptedException {
         CountDownLatch isCalled = new CountDownLatch(1);
         CompletableFuture<Reply> trimmed = new CompletableFuture<>();
