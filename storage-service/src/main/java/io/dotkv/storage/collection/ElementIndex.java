@@ -59,6 +59,7 @@ final class ElementIndex {
      */
     private DotSet onlyInline = DotSet.EMPTY;
 
+    private @Nullable InlineSpan inlineSpan;
     private @Nullable Row controlRow;
 
     ElementIndex(ElementRows keys, IndexHeader header, Engine engine, EngineKeys places, KnownGaps gaps) {
@@ -173,6 +174,22 @@ final class ElementIndex {
 
     void onlyInline(DotSet dots) {
         onlyInline = dots;
+    }
+
+    /** The span of the inline elements with these leaves; null if it is not known, or one of them may have a row. */
+    @Nullable
+    InlineSpan inlineSpanOf(List<Leaf> inline) {
+        InlineSpan known = inlineSpan;
+        return known != null
+                        && onlyInline.containsAll(known.dots())
+                        && known.dots().equals(Row.dotsOf(inline))
+                ? known
+                : null;
+    }
+
+    /** Keeps a span, unless element rows have had a part in it. */
+    void inlineSpan(@Nullable InlineSpan span) {
+        inlineSpan = span != null && onlyInline.containsAll(span.dots()) ? span : null;
     }
 
     /** The digest after which the sweep may still find deleted leaves; null if no row has any. */

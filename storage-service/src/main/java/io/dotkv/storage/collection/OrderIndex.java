@@ -10,6 +10,8 @@ import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.View;
 import io.dotkv.storage.replica.store.NotServedException;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,9 +35,12 @@ final class OrderIndex {
 
     private final Bytes prefix;
     private final boolean isOfStream;
+    private final boolean hasPops;
     private final IndexHeader header;
     private final Overlay entries;
     private final RankSamples samples = new RankSamples();
+    private final EntriesAhead afterFirst = new EntriesAhead(Comparator.naturalOrder());
+    private final EntriesAhead beforeLast = new EntriesAhead(Comparator.reverseOrder());
 
     /**
      * The first and last entry; null if unknown, or if the order has {@link #BOUND_BYTES} or more. A walk begins with
@@ -53,19 +58,24 @@ final class OrderIndex {
 
     OrderIndex(byte[] prefix, Kind kind, IndexHeader header, KnownGaps gaps) {
         this.isOfStream = kind == Kind.STREAM;
+        this.hasPops = kind == Kind.LIST || kind == Kind.SORTED_SET;
         this.entries = new Overlay(gaps);
         this.prefix = Bytes.wrap(prefix);
         this.header = header;
     }
 
     void add(Bytes order, Bytes digest) {
-        Overlay.Entry entry = new Overlay.Entry(Bytes.wrap(keyOf(order)), digest, false);
+        Overlay.Entry entry = entryOf(order, digest);
         entries.put(entry.key().array(), digest.array());
         samples.changed(order, 1);
+        afterFirst.added(order);
+        beforeLast.added(order);
         if (order.compareTo(header.low) < 0) {
+            afterFirst.drop();
             lowest(order, entry);
         }
         if (header.high != null && order.compareTo(header.high) >= 0) {
+            beforeLast.drop();
             highest(order, entry);
         }
         boolean isAboveEntries =
@@ -79,13 +89,31 @@ final class OrderIndex {
         byte[] key = keyOf(order);
         entries.delete(key);
         samples.changed(order, -1);
-        first = unlessAt(key, first);
-        last = unlessAt(key, last);
-        lastOfEntries = unlessAt(key, lastOfEntries);
+        afterFirst.removed(order);
+        beforeLast.removed(order);
+        if (isAt(key, first)) {
+            first = null;
+            Map.Entry<Bytes, Bytes> next = afterFirst.popped();
+            if (next != null) {
+                lowest(next.getKey(), entryOf(next.getKey(), next.getValue()));
+            }
+        }
+        if (isAt(key, last)) {
+            last = null;
+            Map.Entry<Bytes, Bytes> next = beforeLast.popped();
+            if (next != null) {
+                highest(next.getKey(), entryOf(next.getKey(), next.getValue()));
+            }
+        }
+        lastOfEntries = isAt(key, lastOfEntries) ? null : lastOfEntries;
     }
 
-    private static Overlay.@Nullable Entry unlessAt(byte[] key, Overlay.@Nullable Entry end) {
-        return end == null || Arrays.equals(end.key().array(), key) ? null : end;
+    private static boolean isAt(byte[] key, Overlay.@Nullable Entry end) {
+        return end != null && Arrays.equals(end.key().array(), key);
+    }
+
+    private Overlay.Entry entryOf(Bytes order, Bytes digest) {
+        return new Overlay.Entry(Bytes.wrap(keyOf(order)), digest, false);
     }
 
     private void lowest(Bytes order, Overlay.Entry entry) {
@@ -105,6 +133,8 @@ final class OrderIndex {
     void wipe() {
         entries.wipe();
         samples.clear();
+        afterFirst.drop();
+        beforeLast.drop();
         header.low = Bytes.EMPTY;
         header.high = null;
         first = null;
@@ -113,6 +143,31 @@ final class OrderIndex {
     }
 
     Overlay.Walk walk(View view, Range range, boolean isReverse) {
+        EntriesAhead ahead = isReverse ? beforeLast : afterFirst;
+        if (hasPops && ahead.wanted() > 0 && range.equals(Range.ALL) && knownEnd(range, isReverse) == null) {
+            readEnd(view, isReverse, ahead);
+        }
+        return open(view, range, isReverse);
+    }
+
+    /** Caches an end and the entries that follow it. It stops at the other end, behind which deleted keys may lie. */
+    private void readEnd(View view, boolean isReverse, EntriesAhead ahead) {
+        try (Overlay.Walk walk = open(view, Range.ALL, isReverse)) {
+            for (int at = 0; at < Math.min(ahead.wanted(), header.size) && walk.hasNext(); at++) {
+                Overlay.Entry entry = walk.next();
+                Bytes order = orderOf(entry);
+                if (order.length() >= BOUND_BYTES) {
+                    ahead.drop();
+                } else if (at == 0) {
+                    foundFirst(Range.ALL, isReverse, entry);
+                } else {
+                    ahead.read(order, entry.value());
+                }
+            }
+        }
+    }
+
+    private Overlay.Walk open(View view, Range range, boolean isReverse) {
         Bytes to = endsAtHigh(range) ? header.high : range.to();
         return entries.walk(
                         view,

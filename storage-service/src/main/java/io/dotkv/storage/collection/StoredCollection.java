@@ -2,6 +2,7 @@ package io.dotkv.storage.collection;
 
 import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.Iterators;
+import com.google.common.collect.Lists;
 import com.google.common.collect.PeekingIterator;
 import com.google.common.primitives.Longs;
 import io.dotkv.kernel.Bytes;
@@ -48,6 +49,7 @@ final class StoredCollection {
     private final Row ofKey;
     private final List<Leaf> inline;
     private final @Nullable LargeCollection large;
+    private final @Nullable InlineSpan span;
 
     /** The hashes of the names (digests) of the inline elements that also have a row. */
     private final Set<Bytes> inBoth = new HashSet<>();
@@ -63,6 +65,7 @@ final class StoredCollection {
         this.ofKey = ofKey;
         this.inline = inline;
         this.large = large;
+        this.span = large == null ? null : large.index().inlineSpanOf(inline);
     }
 
     boolean isEmpty() {
@@ -87,7 +90,7 @@ final class StoredCollection {
     }
 
     long size() {
-        int inlineElements = inlineElements().size();
+        int inlineElements = span == null ? inlineElements().size() : span.size();
         return large == null ? inlineElements : inlineElements + large.size() - inBoth.size();
     }
 
@@ -200,14 +203,28 @@ final class StoredCollection {
 
     private Iterator<LargeCollection.Found> walk(Range range, boolean isReverse) {
         if (kind.isOrdered()) {
-            Comparator<LargeCollection.Found> order = isReverse ? ASCENDING.reversed() : ASCENDING;
-            return merged(
-                    found(Element::order, range),
-                    large == null ? Collections.emptyIterator() : large.byOrder(range, isReverse, inBoth),
-                    order);
+            return walkInOrder(range, isReverse);
         }
         Iterator<LargeCollection.Found> own = found(_ -> Bytes.EMPTY, Range.ALL).iterator();
         return large == null ? own : Iterators.concat(own, large.byDigest(Bytes.EMPTY, inBoth));
+    }
+
+    private Iterator<LargeCollection.Found> walkInOrder(Range range, boolean isReverse) {
+        Comparator<LargeCollection.Found> order = isReverse ? ASCENDING.reversed() : ASCENDING;
+        if (large == null) {
+            return merged(found(Element::order, range), Collections.emptyIterator(), order);
+        } else if (span != null) {
+            return span.walk(
+                    large.byOrder(range, isReverse, Set.of()),
+                    isReverse,
+                    rows -> merged(found(Element::order, range), rows, order));
+        }
+        List<LargeCollection.Found> own = found(Element::order, range);
+        if (range.equals(Range.ALL) && !own.isEmpty()) {
+            large.index()
+                    .inlineSpan(InlineSpan.of(Row.dotsOf(inline), Lists.transform(own, LargeCollection.Found::place)));
+        }
+        return merged(own, large.byOrder(range, isReverse, inBoth), order);
     }
 
     Iterator<LargeCollection.Found> scan(long fromHash) {
