@@ -431,6 +431,9 @@ public final class CommandRunner {
                             attempt.mode.has(Requests.Execute.Option.MAY_LACK_EXPIRY)),
                     key,
                     state.row());
+            if (edit.onlyClears() && !LargeCollections.hasHead(state.row())) {
+                return write.stageSmallDelete(requestId);
+            }
             new EditPlanner(state, edit, write, ports.peers()).plan(strings);
             if (!write.isInline()) {
                 return write.stage(requestId);

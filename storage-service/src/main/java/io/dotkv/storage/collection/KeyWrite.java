@@ -344,6 +344,18 @@ final class KeyWrite {
         return join(main, delta, WriteId.of(requestId, main.key));
     }
 
+    /** Stages the delete of a key without large collections as the whole write, by a short path. */
+    Delta stageSmallDelete(String requestId) {
+        Delta delta = Draft.removalOfAll(
+                main.key,
+                main.before.fill(ports.rows().clock()),
+                ports.history().next(writer.own, main.key));
+        if (!requestId.isEmpty()) {
+            delta = delta.withAttempt(writer.attempt.of(delta, main.before, timeOf(main), HybridTime.ZERO, List.of()));
+        }
+        return stageInline(ports.withResets(delta, main.before, writer.nowMillis), requestId);
+    }
+
     private void editControl(Touched collection) {
         Row before = collection.control.before;
         if (collection.isCleared) {

@@ -83,6 +83,11 @@ public final class Edit {
         moved = copied;
     }
 
+    /** Whether it deletes everything under the key, and writes nothing. */
+    public boolean onlyClears() {
+        return clears && moved == null && kind == null && expiry.isEmpty();
+    }
+
     /** Writes the whole string, in place of any other change of it. */
     public void putString(Bytes value) {
         writes(Kind.STRING);

@@ -77,6 +77,11 @@ public final class Draft {
         this.time = time;
     }
 
+    /** The delta of a single step that removes all leaves. It needs no draft, because nothing is kept or made. */
+    public static Delta removalOfAll(Key key, Row exported, Dot next) {
+        return new Delta(key, List.of(), exported.context().with(next), List.of(next));
+    }
+
     /** Sets the expiry of new leaves, and the wall time that decides which existing leaves have expired. */
     void expire(long atMillis, long nowMillis) {
         expiresMillis = atMillis;
