@@ -1,5 +1,6 @@
 package io.dotkv.redis.keys;
 
+import com.google.common.collect.Lists;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
@@ -15,6 +16,7 @@ import io.dotkv.redis.database.KeyProgram;
 import io.dotkv.redis.database.Keyspace;
 import io.dotkv.redis.database.Requester;
 import io.dotkv.redis.database.Scope;
+import io.dotkv.redis.keys.KeyListing.KeyPage;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.CommandSpec.Flag;
 import io.dotkv.redis.session.CommandTable;
@@ -25,10 +27,10 @@ import io.dotkv.redis.session.StepEvents;
 import io.dotkv.replication.api.Access;
 import io.dotkv.replication.api.KeyPlace;
 import io.dotkv.replication.api.ListFewKeys;
+import io.dotkv.replication.api.RunCommands;
 import io.dotkv.storage.api.FewKeys;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -117,27 +119,49 @@ final class Flush {
         }
         session.databases().requireOpen(session.caller(), database);
         SlotSet slots = session.share().covered();
-        return delete(
-                database,
-                keys.stream()
-                        .map(DatabaseKeys::nameOf)
-                        .filter(KeyNames::isValid)
-                        .filter(slots::hasKey)
-                        .toList());
+        List<Bytes> names = keys.stream()
+                .map(DatabaseKeys::nameOf)
+                .filter(KeyNames::isValid)
+                .filter(slots::hasKey)
+                .toList();
+        return delete(database, names, names);
     }
 
-    /** It has no limit of time, which would leave a large database half flushed. */
+    /**
+     * Lists the next page while it deletes the present one. It has no limit of time, which would leave a large database
+     * half flushed.
+     */
     private CompletionStage<?> emptyByPages(int database) {
         KeyListing listing = KeyListing.all(session, database);
-        KeyPlace[] at = {KeyPlace.START};
-        return Requester.repeat(() -> listing.page(at[0], KeyListing.MAX_PAGE_KEYS)
-                .thenCompose(page -> {
-                    at[0] = Objects.requireNonNullElse(page.next(), at[0]);
-                    return delete(database, page.names()).thenApply(_ -> !page.isLast());
-                }));
+        KeyPage[] listed = {new KeyPage(List.of(), 0, KeyPlace.START)};
+        return Requester.repeat(() -> {
+            KeyPage page = listed[0];
+            KeyPlace next = page.next();
+            CommandException.unless(!session.isClosed(), "ERR the client has gone");
+            if (next == null) {
+                return delete(database, page.names(), page.names()).thenApply(_ -> false);
+            }
+            return deletePage(database, page.names()).thenCombine(listing.pageToDelete(next), (_, following) -> {
+                listed[0] = following;
+                return true;
+            });
+        });
     }
 
-    private CompletionStage<?> delete(int database, List<Bytes> names) {
+    /**
+     * Sends the calls of a page side by side where it can, so that they share their syncs. Such a call names only one
+     * key in its scope, and so takes no latch for a hash tag.
+     */
+    private CompletionStage<?> deletePage(int database, List<Bytes> names) {
+        if (outer != null || session.caller().isStrict(database)) {
+            return delete(database, names, names);
+        }
+        return CompletableFuture.allOf(Lists.partition(names, RunCommands.MAX_COMMANDS).stream()
+                .map(call -> delete(database, call, call.subList(0, 1)).toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    private CompletionStage<?> delete(int database, List<Bytes> names, List<Bytes> scope) {
         if (outer != null) {
             outer.requireTimeToList();
         }
@@ -154,7 +178,7 @@ final class Flush {
                 ? delete.run(outer)
                 : session.databases()
                         .get(database)
-                        .run(session.caller(), new Scope(names, true, true), delete)
+                        .run(session.caller(), new Scope(scope, true, true), delete)
                         .thenApply(Errors::orThrow);
     }
 }

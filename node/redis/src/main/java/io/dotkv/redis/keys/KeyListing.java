@@ -81,6 +81,12 @@ record KeyListing(Session session, int database, Bytes prefix, SlotSet slots) {
         }
     }
 
+    private enum PageUse {
+        REPLY,
+        COUNT,
+        DELETE
+    }
+
     static KeyListing all(Session session, int database) {
         return new KeyListing(session, database, Bytes.EMPTY, session.share().covered());
     }
@@ -125,8 +131,8 @@ record KeyListing(Session session, int database, Bytes prefix, SlotSet slots) {
         long startNanos = clock.monotonicNanos();
         KeyPlace[] at = {KeyPlace.START};
         Supplier<Reading> next = () -> mayCount && !at[0].equals(KeyPlace.START)
-                ? new Reading(this, at[0], COUNTED_PAGE_KEYS, true)
-                : new Reading(this, at[0], MAX_PAGE_KEYS, false);
+                ? new Reading(this, at[0], COUNTED_PAGE_KEYS, PageUse.COUNT)
+                : new Reading(this, at[0], MAX_PAGE_KEYS, PageUse.REPLY);
         return Requester.repeat(() -> read(next.get()).thenCompose(page -> {
             CommandException.unless(
                     clock.monotonicNanos() - startNanos < MAX_NANOS,
@@ -141,7 +147,12 @@ record KeyListing(Session session, int database, Bytes prefix, SlotSet slots) {
      * of the place.
      */
     CompletionStage<KeyPage> page(KeyPlace from, int count) {
-        return read(new Reading(this, from, count, false));
+        return read(new Reading(this, from, count, PageUse.REPLY));
+    }
+
+    /** Reads a full page in which the keys of a partition stay together. */
+    CompletionStage<KeyPage> pageToDelete(KeyPlace from) {
+        return read(new Reading(this, from, MAX_PAGE_KEYS, PageUse.DELETE));
     }
 
     /** The place behind a name. */
@@ -189,7 +200,7 @@ record KeyListing(Session session, int database, Bytes prefix, SlotSet slots) {
     private static final class Reading {
         private final KeyListing listing;
         private final Session session;
-        private final boolean mayCount;
+        private final PageUse use;
         private final List<ListedKey> keys = new ArrayList<>();
         private KeyPlace at;
         private int count;
@@ -197,12 +208,12 @@ record KeyListing(Session session, int database, Bytes prefix, SlotSet slots) {
         private boolean isLast;
         private String token = "";
 
-        Reading(KeyListing listing, KeyPlace from, int count, boolean mayCount) {
+        Reading(KeyListing listing, KeyPlace from, int count, PageUse use) {
             this.listing = listing;
             this.session = listing.session();
             this.at = from;
             this.count = count;
-            this.mayCount = mayCount;
+            this.use = use;
         }
 
         CompletionStage<Void> ordinary() {
@@ -216,7 +227,7 @@ record KeyListing(Session session, int database, Bytes prefix, SlotSet slots) {
                     session.databases().deadlineNanos(),
                     ScanRange.ALL,
                     true,
-                    new KeyQuery(at, listing.slots.isAll() ? null : listing.slots::has, mayCount));
+                    new KeyQuery(at, listing.slots.isAll() ? null : listing.slots::has, use == PageUse.COUNT));
             return session.execute(scan).thenApply(Errors::orThrow).thenAccept(page -> take(page.listed()));
         }
 
@@ -227,7 +238,7 @@ record KeyListing(Session session, int database, Bytes prefix, SlotSet slots) {
             isLast = page.next() == null;
             at = Objects.requireNonNullElse(page.next(), at);
             count = Math.max(count, MAX_PAGE_KEYS);
-            if (!mayCount) {
+            if (use == PageUse.REPLY) {
                 endAtLastKey();
                 keys.sort(Comparator.comparing(ListedKey::key));
             }

@@ -49,11 +49,7 @@ class FlushTest {
 
     @Test
     void aLargeFlushHasNoLimitOfTime() {
-        for (int first = 0; first < 3_000; first += 100) {
-            client.expect(IntStream.range(first, first + 100)
-                    .mapToObj(number -> " k" + number + " v")
-                    .collect(Collectors.joining("", "MSET", " > OK")));
-        }
+        fillSeveralPages();
         redis.delayNextAnswerOfCommands(Duration.ofMinutes(11));
         client.send("FLUSHDB");
         redis.pass(Duration.ofMinutes(11));
@@ -91,5 +87,48 @@ class FlushTest {
         client.expect("SET k v > OK");
         redis.loseCommands(command -> command.verb().equals(Verbs.DEL));
         assertThat(client.call("FLUSHDB")).startsWith("-");
+    }
+
+    @Test
+    void anAbandonedFlushSparesWhatIsWrittenAfterwards() {
+        abandonAFlush();
+
+        fillSeveralPages();
+        redis.pass(Duration.ofMinutes(1));
+
+        redis.client().expect("DBSIZE > 3000");
+    }
+
+    @Test
+    void aSlowCallHoldsBackOnlyTheLaterPages() {
+        abandonAFlush();
+
+        redis.client().expect("DBSIZE > 2000");
+    }
+
+    @Test
+    void aLostDeleteFailsALargeFlush() {
+        fillSeveralPages();
+        redis.loseCommands(command -> command.verb().equals(Verbs.DEL));
+
+        assertThat(client.call("FLUSHDB")).startsWith("-");
+    }
+
+    /** The client leaves while the flush waits for the answer to its first deletes. */
+    private void abandonAFlush() {
+        fillSeveralPages();
+        redis.delayNextAnswerOfCommands(Duration.ofSeconds(30));
+        client.send("FLUSHDB");
+        redis.pass(Duration.ofSeconds(1));
+        client.disconnect();
+    }
+
+    private void fillSeveralPages() {
+        SessionClient writer = redis.client();
+        for (int first = 0; first < 3_000; first += 100) {
+            writer.expect(IntStream.range(first, first + 100)
+                    .mapToObj(number -> " k" + number + " v")
+                    .collect(Collectors.joining("", "MSET", " > OK")));
+        }
     }
 }
