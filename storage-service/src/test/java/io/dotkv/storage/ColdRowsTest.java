@@ -187,6 +187,24 @@ class ColdRowsTest {
     }
 
     @Test
+    void rowsAreReadAheadWithinABudgetThatComesBack() {
+        List<Runnable> queue = new ArrayList<>();
+        RowFetches fetches = new RowFetches(engine, queue::add, 1 << 20);
+        for (int call = 0; call < 5_000; call++) {
+            fetches.readAhead(List.of(Key.of("a")), _ -> new PartitionId(0));
+        }
+        assertThat(queue).hasSizeBetween(500, 1_024);
+        queue.forEach(Runnable::run);
+        queue.clear();
+
+        fetches.readAhead(List.of(Key.of("a"), Key.of("b")), _ -> new PartitionId(0));
+        queue.forEach(Runnable::run);
+
+        assertThat(queue).hasSize(1);
+        assertThat(engine.cold).isEmpty();
+    }
+
+    @Test
     void withAFastDiskAWriteNeedsNeitherAProbeNorAReader() {
         engine.isSlow = false;
         engine.probes = 0;

@@ -40,6 +40,9 @@ public final class RowFetches {
     /** What the wait of a task takes beside the task. */
     private static final int WAIT_BYTES = 1 << 10;
 
+    /** For the rows that wait to be read ahead. They then leave most of the threads' queue to the tasks. */
+    private static final int AHEAD_BYTES = 1 << 20;
+
     private final Engine engine;
     private final Executor threads;
     private final long limitBytes;
@@ -48,6 +51,7 @@ public final class RowFetches {
     private final Map<Object, WaitingTask> last = new HashMap<>();
 
     private final AtomicLong waitingBytes = new AtomicLong();
+    private final AtomicLong aheadBytes = new AtomicLong();
     private volatile boolean isStopped;
 
     /**
@@ -101,7 +105,12 @@ public final class RowFetches {
 
     /** Begins to fetch the rows of work that is not held back. Its shard then waits for one read in place of each. */
     public void readAhead(List<Key> keys, Function<Key, PartitionId> partitionOf) {
-        fetch(coldRows(keys, partitionOf), () -> {});
+        if (aheadBytes.get() < AHEAD_BYTES) {
+            List<byte[]> rows = coldRows(keys, partitionOf);
+            long bytes = rows.stream().mapToLong(row -> row.length + WAIT_BYTES).sum();
+            aheadBytes.addAndGet(bytes);
+            fetch(rows, () -> aheadBytes.addAndGet(-bytes));
+        }
     }
 
     /** No further row is read, so the waiting tasks soon reach their shards. */

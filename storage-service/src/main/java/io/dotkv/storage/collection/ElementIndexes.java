@@ -64,7 +64,7 @@ public final class ElementIndexes implements Staging.Listener {
         this.places = places;
     }
 
-    /** Sets how much memory it may use to walk around removed elements. */
+    /** Sets how much memory it may use to walk around removed elements. {@link EntriesAhead} get as much again. */
     public void limitGaps(long bytes) {
         gaps.limit(bytes);
     }

@@ -14,6 +14,9 @@ final class EntriesAhead {
     private static final int LEAST_POPS = 4;
     private static final int MAX_ENTRIES = 16;
 
+    /** What one entry at each end of all cached indexes of a replica takes. */
+    private static final int BYTES_OF_ONE_EACH = 3 << 10;
+
     /** The digests by order, the nearest first. */
     private final TreeMap<Bytes, Bytes> entries;
 
@@ -23,9 +26,14 @@ final class EntriesAhead {
         this.entries = new TreeMap<>(nearestFirst);
     }
 
-    /** How many entries are worth reading: no more than were popped since the last were dropped. */
-    int wanted() {
-        return pops < LEAST_POPS ? 0 : pops;
+    /**
+     * How many entries are worth reading: no more than were popped since the last were dropped.
+     *
+     * @param limitBytes for the entries ahead in all indexes of the replica
+     */
+    int wanted(long limitBytes) {
+        long entryCount = Math.min(pops, limitBytes / BYTES_OF_ONE_EACH);
+        return entryCount < LEAST_POPS ? 0 : (int) entryCount;
     }
 
     /** A walk from the end has found its next entry. */

@@ -47,6 +47,10 @@ final class KnownGaps {
         fit();
     }
 
+    long limitBytes() {
+        return mostBytes;
+    }
+
     boolean isEmpty() {
         return byStart.isEmpty();
     }

@@ -37,6 +37,7 @@ final class OrderIndex {
     private final boolean isOfStream;
     private final boolean hasPops;
     private final IndexHeader header;
+    private final KnownGaps gaps;
     private final Overlay entries;
     private final RankSamples samples = new RankSamples();
     private final EntriesAhead afterFirst = new EntriesAhead(Comparator.naturalOrder());
@@ -59,6 +60,7 @@ final class OrderIndex {
     OrderIndex(byte[] prefix, Kind kind, IndexHeader header, KnownGaps gaps) {
         this.isOfStream = kind == Kind.STREAM;
         this.hasPops = kind == Kind.LIST || kind == Kind.SORTED_SET;
+        this.gaps = gaps;
         this.entries = new Overlay(gaps);
         this.prefix = Bytes.wrap(prefix);
         this.header = header;
@@ -144,7 +146,10 @@ final class OrderIndex {
 
     Overlay.Walk walk(View view, Range range, boolean isReverse) {
         EntriesAhead ahead = isReverse ? beforeLast : afterFirst;
-        if (hasPops && ahead.wanted() > 0 && range.equals(Range.ALL) && knownEnd(range, isReverse) == null) {
+        if (hasPops
+                && ahead.wanted(gaps.limitBytes()) > 0
+                && range.equals(Range.ALL)
+                && knownEnd(range, isReverse) == null) {
             readEnd(view, isReverse, ahead);
         }
         return open(view, range, isReverse);
@@ -153,7 +158,7 @@ final class OrderIndex {
     /** Caches an end and the entries that follow it. It stops at the other end, behind which deleted keys may lie. */
     private void readEnd(View view, boolean isReverse, EntriesAhead ahead) {
         try (Overlay.Walk walk = open(view, Range.ALL, isReverse)) {
-            for (int at = 0; at < Math.min(ahead.wanted(), header.size) && walk.hasNext(); at++) {
+            for (int at = 0; at < Math.min(ahead.wanted(gaps.limitBytes()), header.size) && walk.hasNext(); at++) {
                 Overlay.Entry entry = walk.next();
                 Bytes order = orderOf(entry);
                 if (order.length() >= BOUND_BYTES) {

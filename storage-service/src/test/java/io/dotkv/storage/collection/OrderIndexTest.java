@@ -18,8 +18,13 @@ import org.junit.jupiter.api.Test;
 
 class OrderIndexTest {
     @Test
-    void manyPopsShareOneCursor() {
-        Indexed list = new Indexed();
+    void manyPopsShareOneCursorIfTheReplicaHasTheMemory() {
+        assertThat(cursorsOfThousandPops(48 << 10)).isLessThan(80);
+        assertThat(cursorsOfThousandPops(4 << 10)).isGreaterThan(900);
+    }
+
+    private static int cursorsOfThousandPops(long limitBytes) {
+        Indexed list = new Indexed(limitBytes);
         for (int at = 0; at < 1_000; at++) {
             list.add(orderOf(at, 2));
         }
@@ -29,13 +34,13 @@ class OrderIndexTest {
             list.pop(at % 2 == 0);
         }
 
-        assertThat(list.cursors).isLessThan(80);
+        return list.cursors;
     }
 
     @Test
     void popsFindTheEndsWhateverHasChangedBetweenThem() {
         Seeds.run(Soak.size(30, 3_000), random -> {
-            Indexed set = new Indexed();
+            Indexed set = new Indexed(12 << 10 << random.nextInt(3));
             for (int round = 0; round < 100; round++) {
                 for (int left = 1 << random.nextInt(6); left > 0; left--) {
                     int number = random.nextInt(100);
@@ -64,11 +69,13 @@ class OrderIndexTest {
     private static final class Indexed extends ForwardingEngine {
         final TreeSet<Bytes> model = new TreeSet<>();
         final IndexHeader header = new IndexHeader();
-        final OrderIndex index = new OrderIndex(new byte[] {7}, Kind.SORTED_SET, header, new KnownGaps());
+        final KnownGaps gaps = new KnownGaps();
+        final OrderIndex index = new OrderIndex(new byte[] {7}, Kind.SORTED_SET, header, gaps);
         int cursors;
 
-        Indexed() {
+        Indexed(long limitBytes) {
             super(new HeapEngine());
+            gaps.limit(limitBytes);
         }
 
         @Override

@@ -145,12 +145,15 @@ public record MemoryPlan(long limit, long heap, long blockCache, long memtables,
         return heap / 10;
     }
 
-    /** Of the heap: the queues of all shards of the storage. */
+    /** Of the heap: the queues of all shards. The tasks that wait for a slow disk get as much as one queue. */
     public long shardQueueBytes() {
         return heap / 10;
     }
 
-    /** Of the heap: what replicas know of rows without reading them, and as much again of removed elements. */
+    /**
+     * Of the heap: what replicas know of rows without reading them. The ranges of removed elements get as much again,
+     * and so do the ends of queues.
+     */
     public long rowSummaryBytes() {
         return heap / 32;
     }
