@@ -51,24 +51,37 @@ class ColdRowsTest {
 
     private final SimulatedTime time = new SimulatedTime(1);
     private final ColdEngine engine = new ColdEngine();
+    private final DiskPace pace = new DiskPace();
     private final LocalStorage storage = new LocalStorage(
             engine,
             new MemoryIdentityStore(),
             StorageRig.settings(StorageSettings.Durability.SYNC),
             new StoragePorts(
-                    time,
-                    new SeededRandom(1),
-                    "boot",
-                    new ScheduledWorkers(time.process(), ScheduledWorkers.Pace.of(1, 20 * MILLISECOND)),
-                    Assertions::fail));
+                    time, new SeededRandom(1), "boot", new ScheduledWorkers(time.process(), pace), Assertions::fail));
     private int calls;
+
+    private static final class DiskPace implements ScheduledWorkers.Pace {
+        long writeNanos = 1;
+
+        @Override
+        public long writeNanos() {
+            return writeNanos;
+        }
+
+        @Override
+        public long readNanos() {
+            return 20 * MILLISECOND;
+        }
+    }
 
     private static final class ColdEngine extends ForwardingEngine {
         final Set<Bytes> cold = new HashSet<>();
         final List<Boolean> reclaimsAreEmpty = new ArrayList<>();
+        final List<Key> preloaded = new ArrayList<>();
         boolean isSlow = true;
         boolean failsOnce;
         boolean hasDefect;
+        boolean missesOften;
         int probes;
 
         ColdEngine() {
@@ -95,6 +108,16 @@ class ColdRowsTest {
         @Override
         public boolean readsSlowly() {
             return isSlow;
+        }
+
+        @Override
+        public boolean grantsPreloads(int rows) {
+            return missesOften;
+        }
+
+        @Override
+        public void preload(byte[] key) {
+            preloaded.add(EngineKeys.keyOf(key));
         }
 
         @Override
@@ -236,6 +259,31 @@ class ColdRowsTest {
 
         assertThat(answer).isCompletedWithValueMatching(Outcome.Unknown.class::isInstance);
         assertThat(defects).hasSize(1);
+    }
+
+    @Test
+    void aPipelineThatWaitsForItsShardIsPreloadedFromItsEndWhileRowsOftenMiss() {
+        engine.isSlow = false;
+        pace.writeNanos = 100 * MILLISECOND;
+        var _ = send(0, "incr hot");
+        time.runFor(MILLISECOND);
+        var _ = send(0, "incr w", "incr x", "incr y", "incr z");
+        engine.missesOften = true;
+
+        assertThat(replies(send(0, "incr a", "incr b", "incr c", "incr d"))).hasSize(4);
+        assertThat(engine.preloaded).containsExactly(Key.of("d"), Key.of("c"), Key.of("b"));
+    }
+
+    @Test
+    void aPipelineWaitsForNoPreloadAndGetsNoneAfterItHasRun() {
+        engine.isSlow = false;
+        engine.missesOften = true;
+        var answer = send(0, "incr a", "incr b", "incr c", "incr d");
+        time.runFor(MILLISECOND);
+        assertThat(answer).isDone();
+
+        time.runFor(SECOND);
+        assertThat(engine.preloaded).isEmpty();
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.assigned.RowFetches;
 import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.collection.calls.CommandReaders;
+import io.dotkv.storage.collection.calls.PipelinePreloads;
 import io.dotkv.storage.ports.Workers;
 import java.util.List;
 import java.util.stream.Stream;
@@ -13,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The further reader threads that a storage uses while its disk is slow. They read only single rows, which take less
- * memory than the pages of scans and pulls, so there can be enough of them to fill the queue of a disk. Any thread.
+ * memory than the pages of scans and pulls, so there can be enough of them to fill the queue of a disk. While it
+ * is fast, one thread for each shard preloads the rows of pipelines. Any thread.
  */
 final class RowReaders {
     private static final int THREADS_PER_READER = 4;
@@ -21,6 +23,7 @@ final class RowReaders {
 
     private final Engine engine;
     private final ReadWorkers threads;
+    private final Workers.Pool preloading;
     private final RowFetches fetches;
     private final CommandReaders ofCommands;
 
@@ -29,7 +32,8 @@ final class RowReaders {
         this.threads = new ReadWorkers(
                 workers.readers(Math.min(THREADS_PER_READER * settings.threads().readers(), MOST_THREADS)));
         this.fetches = new RowFetches(engine, threads, settings.shards().queueBytes());
-        this.ofCommands = new CommandReaders(fetches, readers::answer);
+        this.preloading = workers.readers(settings.threads().shards());
+        this.ofCommands = new CommandReaders(fetches, new PipelinePreloads(engine, preloading), readers::answer);
     }
 
     CommandReaders ofCommands() {
@@ -81,5 +85,6 @@ final class RowReaders {
     void stop() {
         fetches.stop();
         var _ = threads.stop();
+        var _ = preloading.stop();
     }
 }

@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class ProbeGate {
     private static final int CLOSING_LEAD = 16;
-    private static final int SAMPLE_INTERVAL = 16;
+    private static final int SAMPLE_INTERVAL = 128;
 
     /** How far the misses are ahead of the hits; bounded, so that the past is soon forgotten. */
     private final AtomicInteger lead = new AtomicInteger();

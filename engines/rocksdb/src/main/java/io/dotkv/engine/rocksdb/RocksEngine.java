@@ -185,7 +185,7 @@ public final class RocksEngine implements Engine {
 
     /** False when it has met damage: an ingestion reads other files to find its level, and a plain write reads none. */
     private synchronized boolean writeSorted(Batch batch) throws RocksDBException {
-        try (SortedWrite write = new SortedWrite(this, resources.options(), directory, batch)) {
+        try (SortedWrite write = new SortedWrite(this, resources.ofCheckpoints(), directory, batch)) {
             write.commit(db, synced, blobs);
             return true;
         } catch (RocksDBException e) {

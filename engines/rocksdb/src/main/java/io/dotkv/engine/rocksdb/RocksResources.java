@@ -12,8 +12,13 @@ import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.WALRecoveryMode;
 
-/** The native objects of an open database. They are closed after it. */
-record RocksResources(Options options, BloomFilter filter, Cache cache) implements AutoCloseable {
+/**
+ * The native objects of an open database. They are closed after it.
+ *
+ * @param ofCheckpoints the options for the table files that are ingested
+ */
+record RocksResources(Options options, Options ofCheckpoints, BloomFilter filter, Cache cache)
+        implements AutoCloseable {
     private static final int BLOOM_BITS_PER_KEY = 10;
     private static final int LEVEL_SIZE_FACTOR = 4;
     /** So much of a memtable for a filter of its keys: a search for a key that is not there then costs no walk. */
@@ -37,6 +42,9 @@ record RocksResources(Options options, BloomFilter filter, Cache cache) implemen
     private static final int FEW_OPEN_FILES = 512;
 
     private static final int MAX_BACKGROUND_JOBS = 16;
+
+    /** With larger memtables, the whole filter of a checkpoint could take too much of a shard of the cache. */
+    private static final long WHOLE_FILTER_MEMTABLE_BYTES = 256 << 20;
 
     static RocksResources of(EngineSettings settings) {
         long cacheBytes = settings.blockCacheBytes();
@@ -84,7 +92,18 @@ record RocksResources(Options options, BloomFilter filter, Cache cache) implemen
                 .setLevel0SlowdownWritesTrigger(24 * parts)
                 .setLevel0StopWritesTrigger(36 * parts)
                 .setTableFormatConfig(table);
-        return new RocksResources(options, filter, cache);
+        Options ofCheckpoints =
+                new Options(options).setTableFormatConfig(table.setPartitionFilters(!cachesWholeFilters(settings)));
+        return new RocksResources(options, ofCheckpoints, filter, cache);
+    }
+
+    /**
+     * Whether the filters of level 0 surely stay in the cache, so that they need no partitions. A get probes each of
+     * them, and a whole one saves the search for the partition. The filter of a checkpoint with tiny rows takes about a
+     * hundredth of the memtables.
+     */
+    private static boolean cachesWholeFilters(EngineSettings settings) {
+        return settings.memtableBytes() <= Math.min(4 * settings.blockCacheBytes(), WHOLE_FILTER_MEMTABLE_BYTES);
     }
 
     /** RocksDB limits one compaction to 25 files of the target size. */
@@ -107,6 +126,7 @@ record RocksResources(Options options, BloomFilter filter, Cache cache) implemen
 
     @Override
     public void close() {
+        ofCheckpoints.close();
         options.close();
         filter.close();
         cache.close();

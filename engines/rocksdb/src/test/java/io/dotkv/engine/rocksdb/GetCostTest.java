@@ -2,9 +2,13 @@ package io.dotkv.engine.rocksdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.io.MoreFiles;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.provider.EngineSettings;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -12,6 +16,8 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.EnvOptions;
 import org.rocksdb.IngestExternalFileOptions;
@@ -112,5 +118,28 @@ class GetCostTest {
                             .setFilterPolicy(resources.filter())
                             .setFormatVersion(6)));
         }
+    }
+
+    /** Only the name of its block in the file tells the kind of a filter. */
+    @ParameterizedTest
+    @CsvSource({"38, true", "4, false"})
+    void aCheckpointHasAWholeFilterUnlessTheCacheIsSmall(long cacheMib, boolean isWhole) throws IOException {
+        try (Engine engine = RocksEngine.open(settings.withBlockCacheBytes(cacheMib << 20))) {
+            engine.write(
+                    Engine.Batch.sorted(changes -> {
+                        for (int number = 0; number < 20_000; number++) {
+                            changes.put(key(number), new byte[20]);
+                        }
+                    }),
+                    true);
+            assertThat(engine.get(key(1))).hasSize(20);
+        }
+        Path table = MoreFiles.listFiles(settings.directory()).stream()
+                .filter(file -> file.toString().endsWith(".sst"))
+                .findFirst()
+                .orElseThrow();
+
+        assertThat(Files.readString(table, StandardCharsets.ISO_8859_1).contains("fullfilter."))
+                .isEqualTo(isWhole);
     }
 }

@@ -18,14 +18,14 @@ final class ProbeGateTest {
 
     @Test
     void fewReadsProbeWhileMostProbesMiss() {
-        assertThat(probesAt(0.2)).isBetween(READS / 20, READS / 10);
+        assertThat(probesAt(0.2)).isBetween(READS / 200, READS / 50);
     }
 
     @Test
     void itOpensSoonAfterTheCacheHasBecomeUseful() {
         assertThat(probesAt(0)).isLessThan(READS / 10);
 
-        assertThat(probesAt(1)).isGreaterThan(READS - 300);
+        assertThat(probesAt(1)).isGreaterThan(READS - 2_300);
     }
 
     private int probesAt(double hitRate) {

@@ -43,6 +43,17 @@ public interface Engine extends View, AutoCloseable {
         return false;
     }
 
+    /**
+     * Whether so many rows are worth a {@link #preload}, because recent gets have missed its cache. Each consent uses
+     * up some of those misses. Cheap: it is asked for each pipeline.
+     */
+    default boolean grantsPreloads(int rows) {
+        return false;
+    }
+
+    /** A hint to bring a row, or its absence, into its cache for a get that follows soon. May read the disk. */
+    default void preload(byte[] key) {}
+
     /** Whether an answer of {@link #getCached} is {@link #NOT_CACHED}. */
     @SuppressWarnings("ReferenceEquality")
     static boolean isNotCached(byte @Nullable [] answer) {

@@ -42,6 +42,16 @@ public class ForwardingEngine implements Engine {
     }
 
     @Override
+    public boolean grantsPreloads(int rows) {
+        return engine.grantsPreloads(rows);
+    }
+
+    @Override
+    public void preload(byte[] key) {
+        engine.preload(key);
+    }
+
+    @Override
     public Cursor scan(byte[] from, byte[] to) {
         return engine.scan(from, to);
     }

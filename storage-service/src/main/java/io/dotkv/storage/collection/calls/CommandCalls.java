@@ -171,6 +171,7 @@ public final class CommandCalls {
                 if (readers.fetches().areInUse()) {
                     readers.fetches().submit(task, needsOf(request), state::partitionOf, task::submit);
                 } else {
+                    readers.preloads().begin(state, request.requests(), task.reached());
                     task.submit();
                 }
                 yield keepingDeltas(request, task.answer());

@@ -34,6 +34,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +59,7 @@ final class CommandTask implements Task {
     private final CompletableFuture<Outcome<List<Execution>>> answer = new CompletableFuture<>();
     private final List<Execution> done = new ArrayList<>();
     private final List<Replica> replicas = new ArrayList<>();
+    private final AtomicInteger reached = new AtomicInteger(-1);
 
     /** What the first request waits for, until the task has its next turn. */
     private @Nullable Blocker awaited;
@@ -126,6 +128,11 @@ final class CommandTask implements Task {
         return answer;
     }
 
+    /** The index of the request that has begun last. Any thread may read it, and that does not keep the task alive. */
+    AtomicInteger reached() {
+        return reached;
+    }
+
     @Override
     public List<PartitionId> partitions() {
         return request.requests().stream()
@@ -190,6 +197,7 @@ final class CommandTask implements Task {
                 break;
             }
             int before = done.size();
+            reached.lazySet(before);
             refusal = run(found, own);
             if (done.size() == before) {
                 break;

@@ -6,6 +6,7 @@ import io.dotkv.storage.api.engine.EngineStatistic;
 import io.dotkv.storage.api.engine.ForwardingEngine;
 import io.dotkv.storage.api.engine.RebuildKeys;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -24,12 +25,18 @@ public final class RowCache extends ForwardingEngine {
     /** Stands for an absent row, so an empty value is not kept. */
     private static final byte[] ABSENT = new byte[0];
 
+    /** Only the misses of gets earn preloads, so preloads that nobody needs soon end. */
+    private static final int PRELOADS_PER_MISS = 8;
+
+    private static final int MOST_PRELOADS = 4096;
+
     private final Engine behind;
 
     private final KeyHash hash;
 
     private final Lock changing = new ReentrantLock();
     private final Object writing = new Object();
+    private final AtomicInteger earnedPreloads = new AtomicInteger();
     private volatile long version;
     private volatile long limitBytes;
 
@@ -80,6 +87,9 @@ public final class RowCache extends ForwardingEngine {
             // The engine behind says so, or answers if the ring was only replaced.
         }
         byte[] value = mayRead ? behind.get(key) : behind.getCached(key);
+        if (mayRead && earnedPreloads.get() < MOST_PRELOADS && (value == null || RowRing.takes(key, value))) {
+            earnedPreloads.addAndGet(PRELOADS_PER_MISS);
+        }
         if (value == null && !mayRead) {
             // A shard, which may read the disk, mostly asks for an absent row just before it writes that row.
             keep(code, key, ABSENT, before);
@@ -87,6 +97,32 @@ public final class RowCache extends ForwardingEngine {
             keep(code, key, value, before);
         }
         return value;
+    }
+
+    @Override
+    public boolean grantsPreloads(int rows) {
+        return earnedPreloads.get() > 0 && earnedPreloads.getAndAdd(-rows) > 0;
+    }
+
+    /** Reads nothing during a write, since the row would not be kept. */
+    @Override
+    public void preload(byte[] key) {
+        long before = version;
+        int code = hash.of(key);
+        if (before % 2 == 0 && RebuildKeys.isOfRow(key) && lacks(code)) {
+            byte[] value = behind.get(key);
+            if (value == null || value.length > 0) {
+                keep(code, key, value == null ? ABSENT : value, before);
+            }
+        }
+    }
+
+    private boolean lacks(int code) {
+        try {
+            return ring.find(code) == RowRing.NONE;
+        } catch (IllegalStateException closedMeanwhile) {
+            return false;
+        }
     }
 
     private void keep(int code, byte[] key, byte[] value, long before) {

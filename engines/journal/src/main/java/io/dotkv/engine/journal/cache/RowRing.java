@@ -97,11 +97,11 @@ final class RowRing implements AutoCloseable {
      * @param version if that is higher than the entry's, and the size is about the same, its memory is used again
      */
     void put(int hash, byte[] key, byte[] value, long version) {
-        long size = sizeOf(key.length, value.length);
-        if (size > MAX_ENTRY_BYTES) {
+        if (!takes(key, value)) {
             remove(hash);
             return;
         }
+        long size = sizeOf(key.length, value.length);
         long position = find(hash);
         boolean isInPlace = position != NONE && !isOld(position) && isReplaceable(position, key, size, version);
         position = isInPlace ? position : append(size);
@@ -116,6 +116,11 @@ final class RowRing implements AutoCloseable {
         if (!isInPlace) {
             publish(hash, position);
         }
+    }
+
+    /** Whether an entry is small enough to be kept. */
+    static boolean takes(byte[] key, byte[] value) {
+        return sizeOf(key.length, value.length) <= MAX_ENTRY_BYTES;
     }
 
     private boolean isReplaceable(long position, byte[] key, long size, long version) {

@@ -95,6 +95,13 @@ public final class JournaledEngine extends ForwardingEngine {
         return Memtable.isUnknown(value) ? behind.getCached(key) : value;
     }
 
+    @Override
+    public void preload(byte[] key) {
+        if (Memtable.isUnknown(inTables(key))) {
+            behind.preload(key);
+        }
+    }
+
     private byte @Nullable [] inTables(byte[] key) {
         LaneTables pinned = tables.pin(Routing.laneOf(key, tables.count()));
         try {

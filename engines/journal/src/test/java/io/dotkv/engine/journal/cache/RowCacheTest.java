@@ -148,6 +148,7 @@ class RowCacheTest extends EngineContract {
             switch (random.nextInt(40)) {
                 case 0 -> write(cache, batch -> batch.deleteRange(row(number), row(number + 10)));
                 case 1, 2, 3, 4 -> write(cache, batch -> batch.delete(row(number)));
+                case 5, 6, 7, 8 -> cache.preload(row(number));
                 default -> put(number, value);
             }
             byte[] probe = row(random.nextInt(60));
@@ -189,5 +190,48 @@ class RowCacheTest extends EngineContract {
             assertThat(cache.get(row(2))).isEqualTo(value("new"));
         }
         assertThat(behind.reads).isOne();
+    }
+
+    @Test
+    void aPreloadedRowOrAbsenceIsReadOnce() {
+        write(stored, batch -> batch.put(row(1), value("read")));
+        for (int round = 0; round < 2; round++) {
+            cache.preload(row(1));
+            cache.preload(row(2));
+        }
+
+        assertThat(cache.get(row(1))).isEqualTo(value("read"));
+        assertThat(cache.get(row(2))).isNull();
+        assertThat(behind.reads).isEqualTo(2);
+    }
+
+    @Test
+    void aPreloadThatAWriteOvertakesLeavesNothing() {
+        behind.afterRead = () -> put(1, value("new"));
+        cache.preload(row(1));
+
+        assertThat(cache.get(row(1))).isEqualTo(value("new"));
+    }
+
+    @Test
+    void nothingIsPreloadedDuringAWrite() {
+        behind.beforeShowing = () -> cache.preload(row(2));
+        put(1, value("new"));
+
+        assertThat(behind.reads).isZero();
+    }
+
+    @Test
+    void onlyGetsThatMissASmallRowEarnPreloads() {
+        put(1, value("cached"));
+        put(2, new byte[100_000]);
+        assertThat(cache.get(row(1))).isNotNull();
+        assertThat(cache.get(row(2))).isNotNull();
+        cache.preload(row(3));
+        assertThat(cache.grantsPreloads(16)).isFalse();
+
+        assertThat(cache.get(row(4))).isNull();
+        assertThat(cache.grantsPreloads(16)).isTrue();
+        assertThat(cache.grantsPreloads(16)).isFalse();
     }
 }
