@@ -27,6 +27,9 @@ record RocksResources(Options options, Options ofCheckpoints, BloomFilter filter
     /** A block that exceeds a shard of the cache is read anew for each use, and a block is as large as its row. */
     private static final long MIN_SHARD_BYTES = 32 << 20;
 
+    /** A small cache still has up to four shards of this size, or its readers would often sleep on one lock. */
+    private static final long SMALL_SHARD_BYTES = 8 << 20;
+
     private static final int MAX_SHARD_BITS = 6;
 
     /** Nearly all data goes past the memtables, in files that are ingested. */
@@ -48,7 +51,8 @@ record RocksResources(Options options, Options ofCheckpoints, BloomFilter filter
 
     static RocksResources of(EngineSettings settings) {
         long cacheBytes = settings.blockCacheBytes();
-        int shardBits = LongMath.log2(Math.max(1, cacheBytes / MIN_SHARD_BYTES), RoundingMode.FLOOR);
+        long shards = Math.max(cacheBytes / MIN_SHARD_BYTES, Math.clamp(cacheBytes / SMALL_SHARD_BYTES, 1, 4));
+        int shardBits = LongMath.log2(shards, RoundingMode.FLOOR);
         Cache cache = new LRUCache(cacheBytes, Math.min(shardBits, MAX_SHARD_BITS), false, HIGH_PRIORITY_SHARE);
         BloomFilter filter = new BloomFilter(BLOOM_BITS_PER_KEY);
         BlockBasedTableConfig table = new BlockBasedTableConfig()
