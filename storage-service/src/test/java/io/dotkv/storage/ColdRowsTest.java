@@ -21,6 +21,7 @@ import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.api.engine.ForwardingEngine;
+import io.dotkv.storage.assigned.RowFetches;
 import io.dotkv.storage.identity.MemoryIdentityStore;
 import io.dotkv.storage.local.LocalStorage;
 import io.dotkv.storage.local.StorageSettings;

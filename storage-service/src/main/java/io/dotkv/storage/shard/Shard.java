@@ -44,6 +44,12 @@ public final class Shard {
 
     private static final long STOPPED_NAP_NANOS = 1_000_000;
 
+    /** Results go to the event loop in groups of this size, so that it works beside the shard, but is seldom woken. */
+    private static final int GROUP_TASKS = 16;
+
+    /** Tasks that take less time together are not worth a batch of their own. */
+    private static final long GROUP_NANOS = 500_000;
+
     private final EngineHealth engineHealth;
     private final Clock clock;
     private final ShardDriver driver;
@@ -55,6 +61,10 @@ public final class Shard {
     private final Yielding yielding;
     private final PendingKeys pending = new PendingKeys();
     private final OpenBatch batch;
+    private final boolean syncs;
+
+    /** Tasks that have only read durable rows, and are not told yet. */
+    private final List<Task> reads = new ArrayList<>();
     /** The tasks of the present batch. Each batch has a list of its own, since its tasks may be told elsewhere. */
     private List<Task> begun = List.of();
 
@@ -82,6 +92,7 @@ public final class Shard {
         this.queued = queue::size;
         this.backlog = new Backlog(queue);
         this.yielding = new Yielding(clock, this::pause);
+        this.syncs = settings.sync();
         this.batch = new OpenBatch(engine, settings.sync(), pending);
     }
 
@@ -301,7 +312,23 @@ public final class Shard {
         }
     }
 
+    /**
+     * The running task needs no batch, and hears {@link Task#durable} together with the next such tasks. Tasks only.
+     */
+    public void answerInGroup(Task task) {
+        reads.add(task);
+    }
+
+    private void tellReads() {
+        if (!reads.isEmpty()) {
+            List<Task> group = List.copyOf(reads);
+            reads.clear();
+            TaskNews.deliver(driver, group, Task::durable);
+        }
+    }
+
     private void tellStaged() {
+        tellReads();
         if (isAnyBegun(Task::tellsWhenStaged)) {
             TaskNews.deliver(driver, begun, Task::staged);
         }
@@ -310,8 +337,9 @@ public final class Shard {
     private boolean compute(Deque<Task> taken) {
         begun = new ArrayList<>(taken.size());
         boolean staysOpen = true;
+        long startNanos = syncs ? 0 : clock.monotonicNanos();
         try {
-            while (!taken.isEmpty() && !batch.isFull() && !holdsUpBegun(taken.getFirst())) {
+            while (!taken.isEmpty() && !batch.isFull() && !holdsUpBegun(taken.getFirst()) && !isGroupDue(startNanos)) {
                 Task task = taken.removeFirst();
                 stage(task);
                 staysOpen &= task.leavesBatchOpen();
@@ -321,6 +349,11 @@ public final class Shard {
             fail(e);
         }
         return !begun.isEmpty() || batch.isFull() || (batch.hasDeferred() && !staysOpen);
+    }
+
+    /** Without a sync, a batch is cheap. So tasks that read files do not wait for all others in the queue. */
+    private boolean isGroupDue(long startNanos) {
+        return !syncs && begun.size() >= GROUP_TASKS && clock.monotonicNanos() - startNanos >= GROUP_NANOS;
     }
 
     private boolean holdsUpBegun(Task next) {
@@ -335,6 +368,7 @@ public final class Shard {
 
     /** In the middle of a task, runs and writes tasks of other partitions, which cannot see what it has staged. */
     private void pause(Task running) {
+        tellReads();
         if (leads()
                 || backlog.isEmpty()
                 || !driver.mayCommitHere()
@@ -362,6 +396,9 @@ public final class Shard {
     }
 
     private void stage(Task task) {
+        if (reads.size() >= GROUP_TASKS || (!reads.isEmpty() && task.isLong())) {
+            tellReads();
+        }
         begun.add(task);
         yielding.running(task);
         Replica replica = task.stage();
@@ -393,6 +430,7 @@ public final class Shard {
 
     /** Ends the tasks of a round that failed: those that were begun, and those that were not. */
     private void fail(Throwable e) {
+        tellReads();
         EngineException failure = failureOf(e);
         engineHealth.fail(failure);
         batch.fail();

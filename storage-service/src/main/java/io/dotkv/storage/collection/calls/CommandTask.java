@@ -214,6 +214,8 @@ final class CommandTask implements Task {
         } else if (done.isEmpty()) {
             awaited = steps.blocker();
             awaited.await(this::resume);
+        } else if (!steps.awaitsBatch() && shards.size() == 1 && mayOvertake()) {
+            first.shard().answerInGroup(this);
         } else if (!steps.awaitsBatch()) {
             answerDone();
         }
