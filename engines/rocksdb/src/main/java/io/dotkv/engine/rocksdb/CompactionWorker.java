@@ -1,8 +1,8 @@
 package io.dotkv.engine.rocksdb;
 
+import com.google.common.base.Ticker;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.PartitionId;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
@@ -11,6 +11,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
@@ -51,7 +52,8 @@ final class CompactionWorker {
     private final NativeUse use;
     private final DamageMark mark;
     private final BlobFiles blobs;
-    private final Path directory;
+    private final Ticker ticker;
+    private final LongSupplier usableBytes;
     private final long stepBytes;
     private final Queue<KeyRange> ranges = new LinkedBlockingQueue<>(PartitionId.MAX_PARTITIONS);
     private final AtomicLong skipped = new AtomicLong();
@@ -65,18 +67,27 @@ final class CompactionWorker {
     private final ScheduledExecutorService worker = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("dotkv-compactor").factory());
     private volatile long requestedNanos;
-    private volatile long pausedUntilNanos = System.nanoTime();
+    private volatile long pausedUntilNanos;
 
     private record KeyRange(Bytes from, Bytes to) {}
 
     /** @param stepBytes how much one step of a compaction writes before it deletes its inputs */
-    CompactionWorker(RocksDB db, NativeUse use, DamageMark mark, BlobFiles blobs, Path directory, long stepBytes) {
+    CompactionWorker(
+            RocksDB db,
+            NativeUse use,
+            DamageMark mark,
+            BlobFiles blobs,
+            Ticker ticker,
+            LongSupplier usableBytes,
+            long stepBytes) {
         this.db = db;
         this.use = use;
         this.mark = mark;
         this.blobs = blobs;
-        this.directory = directory;
+        this.ticker = ticker;
+        this.usableBytes = usableBytes;
         this.stepBytes = stepBytes;
+        this.pausedUntilNanos = ticker.read();
     }
 
     private static CompactRangeOptions options() {
@@ -93,7 +104,7 @@ final class CompactionWorker {
     /** Deletes among living keys, which come as an empty range, are left to {@link DeletedData}. */
     void reclaim(byte[] from, byte[] to) {
         if (!Arrays.equals(from, to)) {
-            requestedNanos = System.nanoTime();
+            requestedNanos = ticker.read();
             var _ = ranges.offer(new KeyRange(Bytes.wrap(from), Bytes.wrap(to)));
         }
     }
@@ -124,18 +135,18 @@ final class CompactionWorker {
         }
         try {
             // A compaction that meets an unreadable block ends all writes.
-            if (!mark.isSet() && System.nanoTime() - pausedUntilNanos >= 0) {
+            if (!mark.isSet() && ticker.read() - pausedUntilNanos >= 0) {
                 compactAllIfWorthwhile();
             }
             while (!mark.isSet()
                     && !ranges.isEmpty()
-                    && System.nanoTime() - requestedNanos >= QUIET_NANOS
+                    && ticker.read() - requestedNanos >= QUIET_NANOS
                     && hasRoomForRange()) {
                 compact(ranges.remove());
             }
             if (!mark.isSet()) {
                 // Without a pause: garbage comes as fast as values are overwritten.
-                blobs.collectGarbage(ofAll, stepBytes, directory.toFile().getUsableSpace());
+                blobs.collectGarbage(ofAll, stepBytes, usableBytes.getAsLong());
             }
             separateLeftovers();
         } catch (RocksDBException e) {
@@ -157,13 +168,13 @@ final class CompactionWorker {
 
     /** A compaction that fills the disk ends all writes. */
     private boolean hasRoomFor(DeletedData all) {
-        return directory.toFile().getUsableSpace() >= 2 * Math.min(all.bytes(), stepBytes);
+        return usableBytes.getAsLong() >= 2 * Math.min(all.bytes(), stepBytes);
     }
 
     /** A partition often leaves because the disk is nearly full, so this asks only for level 0 and one step. */
     private boolean hasRoomForRange() throws RocksDBException {
         long firstLevelBytes = db.getColumnFamilyMetaData().levels().getFirst().size();
-        return directory.toFile().getUsableSpace() >= Math.min(measure().bytes(), firstLevelBytes + stepBytes);
+        return usableBytes.getAsLong() >= Math.min(measure().bytes(), firstLevelBytes + stepBytes);
     }
 
     private void compactAllIfWorthwhile() throws RocksDBException {
@@ -171,11 +182,11 @@ final class CompactionWorker {
         if (!deleted.isWorthCompacting() || !hasRoomFor(deleted)) {
             return;
         }
-        long startNanos = System.nanoTime();
+        long startNanos = ticker.read();
         freedBytes.addAndGet(-deleted.freedBytes());
         compactInSmallSteps(null, null, ofAll);
         skipped.set(0);
-        long endNanos = System.nanoTime();
+        long endNanos = ticker.read();
         pausedUntilNanos = endNanos + PAUSE_FACTOR * (endNanos - startNanos);
     }
 

@@ -1,5 +1,6 @@
 package io.dotkv.engine.rocksdb;
 
+import com.google.common.base.Ticker;
 import io.dotkv.engine.journal.EngineStack;
 import io.dotkv.kernel.system.PrivateFiles;
 import io.dotkv.storage.api.engine.CopyReason;
@@ -58,7 +59,14 @@ public final class RocksEngine implements Engine {
         this.directory = directory;
         this.mark = DamageMark.of(directory, this::stopCompactions);
         this.blobs = new BlobFiles(db, resources.options());
-        this.space = new CompactionWorker(db, use, mark, blobs, directory, resources.compactionStepBytes());
+        this.space = new CompactionWorker(
+                db,
+                use,
+                mark,
+                blobs,
+                Ticker.systemTicker(),
+                directory.toFile()::getUsableSpace,
+                resources.compactionStepBytes());
     }
 
     /**
