@@ -13,12 +13,8 @@ public enum Behavior {
     CHANGES(Effect.WRITE, Retry.ANY_REPLICA, Waiters.LEFT, OldValue.READ),
     /** Changes the key, and replies with some of its content. */
     EXCHANGES(Effect.READ_WRITE, Retry.ANY_REPLICA, Waiters.LEFT, OldValue.READ),
-    /**
-     * Adds to an integer. If a retry adds the amount twice, both additions count until the replicas cancel one. The
-     * counter can then return a number for the second time. Scripts use such numbers as ids, so their increments are
-     * retried only at the same replica.
-     */
-    INCREMENTS(Effect.READ_WRITE, Retry.ANY_REPLICA_OUTSIDE_SCRIPTS, Waiters.LEFT, OldValue.READ),
+    /** Adds to an integer. If a retry adds the amount twice, the replicas cancel one addition. */
+    INCREMENTS(Effect.READ_WRITE, Retry.ANY_REPLICA, Waiters.LEFT, OldValue.READ),
     /** May create a collection for which a blocking command waits. */
     FEEDS(Effect.WRITE, Retry.ANY_REPLICA, Waiters.WOKEN, OldValue.READ),
     /**
@@ -49,7 +45,6 @@ public enum Behavior {
     /** Where a command may run again after its answer was lost. */
     enum Retry {
         ANY_REPLICA,
-        ANY_REPLICA_OUTSIDE_SCRIPTS,
         SAME_REPLICA
     }
 

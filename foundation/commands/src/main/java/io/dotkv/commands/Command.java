@@ -39,15 +39,6 @@ public record Command(Verb verb, Key key, List<Bytes> arguments) implements KeyR
         return verb.behavior(arguments).retry != Behavior.Retry.SAME_REPLICA;
     }
 
-    /**
-     * Whether two attempts at different replicas do no harm. Those of an increment do: if it is applied twice, the
-     * replicas later subtract one of the two additions, and the counter then returns a number for the second time. The
-     * scripts of job queues use such numbers as job ids, so one job would overwrite another.
-     */
-    public boolean isSafeToApplyTwice() {
-        return verb.behavior(arguments).retry == Behavior.Retry.ANY_REPLICA;
-    }
-
     /** Whether the command's change may serve clients that are blocked on the key. */
     public boolean wakesWaiters() {
         return verb.behavior(arguments).waiters == Behavior.Waiters.WOKEN;

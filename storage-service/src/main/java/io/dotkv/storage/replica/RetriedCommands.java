@@ -2,20 +2,21 @@ package io.dotkv.storage.replica;
 
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Iterables;
+import io.dotkv.commands.Command;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
-import io.dotkv.kernel.Leaf;
-import io.dotkv.kernel.Row;
 import io.dotkv.kernel.ports.Clock;
-import io.dotkv.kernel.types.Cancels;
-import io.dotkv.kernel.types.LargeCollections;
+import io.dotkv.storage.api.HomeEpoch;
 import io.dotkv.storage.api.Refusal;
+import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.feed.HistoryWriter;
 import io.dotkv.storage.hold.Holders;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.store.NotServedException;
 import io.dotkv.storage.replica.write.RowWriter;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.OptionalLong;
@@ -33,9 +34,19 @@ public final class RetriedCommands {
 
     private static final int MAX_KEYS = 64;
 
-    /** A read repair brings an attempt without its write id. The next pull brings the id, usually within this time. */
-    private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
+    /** The log is searched for at most this many events. With more, any key may be among them. */
+    private static final int MAX_LOOKED_UP = 10_000;
 
+    /**
+     * A read repair brings an attempt without its write id. A pull brings the id, which can take many seconds if the
+     * former home has just started. The wait has an end, because that node can fail again.
+     */
+    private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    /** In a later epoch, a leaf without a write id is mostly that of a home in between, which may be gone. */
+    private static final long LATER_WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private final Engine engine;
     private final RowWriter rows;
     private final PeerProgress peers;
     private final DuplicateWrites duplicates;
@@ -45,17 +56,18 @@ public final class RetriedCommands {
 
     private volatile Set<Key> retriedKeys = Set.of();
 
-    private record Retried(DotSet known, OptionalLong waitsSinceNanos) {}
+    private record Retried(HomeEpoch epoch, DotSet known, OptionalLong waitsSinceNanos) {}
 
-    RetriedCommands(RowWriter rows, HistoryWriter history, PeerProgress peers) {
+    RetriedCommands(Engine engine, RowWriter rows, HistoryWriter history, PeerProgress peers) {
+        this.engine = engine;
         this.peers = peers;
         this.rows = rows;
         this.duplicates = new DuplicateWrites(rows, history);
     }
 
     /** Notes that a command runs here although another replica may have run it. */
-    public void retry(Key key) {
-        retried.putLast(key, new Retried(rows.clock(), OptionalLong.empty()));
+    public void retry(Key key, HomeEpoch epoch) {
+        retried.putLast(key, new Retried(epoch, rows.clock(), OptionalLong.empty()));
         if (retried.size() > MAX_KEYS) {
             retried.pollFirstEntry();
         }
@@ -68,23 +80,44 @@ public final class RetriedCommands {
     }
 
     /**
-     * Refuses to repeat an increment whose first attempt may count here unnoticed. A share has the sum of all earlier
-     * increments of its actor, also of those whose deltas and write ids have not arrived. The head of a large
-     * collection stands for the shares in its element rows.
+     * Refuses to repeat a command whose first attempt may count here unnoticed. That is possible if a write of its key
+     * has arrived before an earlier event of the same actor. A share has the sum of all earlier increments, and the
+     * value of a {@code SET NX} may exist only because of an earlier {@code DEL}. A push is repeated all the same,
+     * because a later push has none of its elements.
      */
-    public void requireNoHiddenIncrement(Row row, Actor own) {
-        DotSet whole = rows.clock().base();
-        for (Leaf leaf : row.leaves()) {
-            if ((Cancels.isShare(leaf) || LargeCollections.headOf(leaf) != null)
-                    && !leaf.dot().actor().equals(own)
-                    && isNear(leaf.dot().actor())
-                    && !whole.contains(leaf.dot())) {
-                throw new NotServedException(
-                        Refusal.Reason.CONDITION_FAILED,
-                        Refusal.Cause.ALREADY_APPLIED,
-                        "an earlier attempt may count already");
+    public void requireNoHiddenAttempt(Command command, Actor own) {
+        boolean isPush = command.verb().equals(Verbs.LPUSH) || command.verb().equals(Verbs.RPUSH);
+        if (!isPush && mayBeOf(command.key(), eventsBehindGaps(own))) {
+            throw new NotServedException(
+                    Refusal.Reason.CONDITION_FAILED,
+                    Refusal.Cause.ALREADY_APPLIED,
+                    "an earlier attempt may count already");
+        }
+    }
+
+    private DotSet eventsBehindGaps(Actor own) {
+        DotSet events = rows.clock().minus(rows.clock().base());
+        for (Actor actor : events.actors()) {
+            if (actor.equals(own) || !isNear(actor)) {
+                events = events.minus(DotSet.upTo(actor, events.highest(actor)));
             }
         }
+        return events;
+    }
+
+    /** The row shows the events that are only staged, and the log those whose leaves are gone. */
+    private boolean mayBeOf(Key key, DotSet events) {
+        try {
+            if (events.size() > MAX_LOOKED_UP
+                    || !rows.row(key).dots().intersect(events).isEmpty()) {
+                return true;
+            }
+        } catch (DamagedRowException e) {
+            throw new NotServedException(e);
+        }
+        List<Key> written = new ArrayList<>();
+        rows.store().logRecords(engine, events, (_, of) -> written.add(of));
+        return written.contains(key);
     }
 
     /**
@@ -92,11 +125,11 @@ public final class RetriedCommands {
      *
      * @throws NotServedException while the key has a new leaf that may be such an attempt
      */
-    public void settle(Key key, Actor own, Clock clock) {
+    public void settle(Key key, HomeEpoch epoch, Actor own, Clock clock) {
         try {
             Retried retry = retried.isEmpty() ? null : retried.get(key);
             if (retry != null) {
-                awaitWriteIds(key, retry, clock.monotonicNanos());
+                awaitWriteIds(key, retry, epoch, clock.monotonicNanos());
             }
             if (rows.writes().hasNewAttempt(key) && Holders.mayRewrite(rows.holds(), key)) {
                 duplicates.settle(
@@ -107,16 +140,16 @@ public final class RetriedCommands {
         }
     }
 
-    private void awaitWriteIds(Key key, Retried retry, long nowNanos) throws DamagedRowException {
+    private void awaitWriteIds(Key key, Retried retry, HomeEpoch epoch, long nowNanos) throws DamagedRowException {
         DotSet unnamed = rows.writeIds().unknown().minus(retry.known);
         long sinceNanos = retry.waitsSinceNanos.orElse(nowNanos);
         if (!unnamed.isEmpty()
                 && Iterables.any(rows.row(key).dots().intersect(unnamed).actors(), this::isNear)
-                && nowNanos - sinceNanos < WAIT_NANOS) {
-            retried.put(key, new Retried(retry.known, OptionalLong.of(sinceNanos)));
+                && nowNanos - sinceNanos < (epoch.equals(retry.epoch) ? WAIT_NANOS : LATER_WAIT_NANOS)) {
+            retried.put(key, new Retried(retry.epoch, retry.known, OptionalLong.of(sinceNanos)));
             throw new NotServedException(Refusal.Reason.OVERLOADED, "the key may have two attempts of one write");
         } else if (retry.waitsSinceNanos.isPresent()) {
-            retry(key);
+            retry(key, retry.epoch);
         }
     }
 

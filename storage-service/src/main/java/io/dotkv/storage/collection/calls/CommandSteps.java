@@ -130,9 +130,9 @@ final class CommandSteps {
             return repeatedPastHolder(id, command, replica);
         }
         if (!request.mode().epoch().isNone()) {
-            replica.retries().settle(key, own, shard.clock());
+            replica.retries().settle(key, request.mode().epoch(), own, shard.clock());
             if (request.mode().has(Requests.Execute.Option.HAS_ASKED)) {
-                replica.retries().retry(key);
+                replica.retries().retry(key, request.mode().epoch());
             }
         }
         long heldNanos = request.holder() == 0 ? 0 : latches.heldNanos(key, nowNanos);
@@ -204,10 +204,8 @@ final class CommandSteps {
             awaitsBatch = true;
             return earlier;
         }
-        if (!request.mode().epoch().isNone()
-                && request.mode().has(Requests.Execute.Option.HAS_ASKED)
-                && !command.isSafeToApplyTwice()) {
-            replica.retries().requireNoHiddenIncrement(runner.row(command.key()), own);
+        if (!request.mode().epoch().isNone() && request.mode().has(Requests.Execute.Option.HAS_ASKED)) {
+            replica.retries().requireNoHiddenAttempt(command, own);
         }
         long wallMillis = shard.clock().wallMillis();
         shard.allowPauses(replica);

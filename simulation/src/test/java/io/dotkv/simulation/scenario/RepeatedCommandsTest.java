@@ -1,0 +1,197 @@
+package io.dotkv.simulation.scenario;
+
+import static io.dotkv.simulation.SimulatedCluster.MILLI;
+import static io.dotkv.simulation.SimulatedCluster.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dotkv.commands.Reply;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.types.Cancels;
+import io.dotkv.simulation.SimulatedCluster;
+import io.dotkv.simulation.TamperedStorage;
+import io.dotkv.simulation.machine.FaultHooks;
+import io.dotkv.storage.api.Execution;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.Storage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The home n1 has run a command of n2 without an answer, and is replaced. The command must not count twice. */
+@Tag("simulation")
+class RepeatedCommandsTest {
+    private final CompletableFuture<Outcome<List<Execution>>> lostAnswer = new CompletableFuture<>();
+    private boolean losesNextAnswer;
+    private boolean losesPulls;
+
+    private final SimulatedCluster c =
+            SimulatedCluster.of(SimulatedCluster.Setup.of(3).with(new FaultHooks() {
+                @Override
+                public Storage client(NodeId caller, NodeId node, Storage real) {
+                    return new TamperedStorage(real)
+                            .on(Requests.Execute.class, call -> {
+                                boolean isLost = losesNextAnswer;
+                                losesNextAnswer = false;
+                                return isLost ? real.call(call).thenCompose(_ -> lostAnswer) : real.call(call);
+                            })
+                            .on(
+                                    Requests.Absorb.class,
+                                    call -> losesPulls
+                                            ? CompletableFuture.completedFuture(Outcome.done(0))
+                                            : real.call(call));
+                }
+            }));
+
+    @BeforeEach
+    void findTheHome() {
+        c.commanded("k");
+        c.pass(35 * SECOND);
+        c.nodes().forEach(node -> run(node.name(), "get k"));
+    }
+
+    @AfterEach
+    void nothingIsViolated() {
+        losesPulls = false;
+        c.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "set k old, del k, set k new nx, get k, new",
+        "set k old, getdel k, set k new nx, get k, new",
+        "set k old, set k a, append k b, get k, ab",
+        "del k, set k a nx, set k b xx, get k, b",
+        "hset k f old, hdel k f, hsetnx k f new, hget k f, new"
+    })
+    void aCommandIsNotRepeatedIfALaterWriteRestsOnIt(
+            String before, String unanswered, String later, String read, String value) {
+        run("n1", before);
+        CompletionStage<Reply> first = killHomeAfter(unanswered, later);
+
+        assertThat(answerOf(first)).asString().contains("UNKNOWN");
+        assertThat(run("n3", read)).isEqualTo(Reply.text(value));
+    }
+
+    @Test
+    void norIsItRepeatedOnceTheNextHomeHasReplacedThatWrite() {
+        run("n1", "set k old");
+        CompletionStage<Reply> first = killHomeAfter("del k", "set k new nx");
+        assertThat(run("n3", "get k")).isEqualTo(Reply.text("new"));
+        assertThat(run("n3", "set k newer")).isEqualTo(Reply.OK);
+
+        assertThat(answerOf(first)).asString().contains("UNKNOWN");
+        assertThat(run("n3", "get k")).isEqualTo(Reply.text("newer"));
+    }
+
+    @Test
+    void aWriteOfAnotherKeyOfThePartitionDoesNotStopTheRepeat() {
+        c.commanded("{k}other");
+        run("n1", "set k old");
+
+        assertThat(answerOf(killHomeAfter("del k", "set {k}other v"))).isEqualTo(Reply.of(1));
+    }
+
+    @Test
+    void aPushIsRepeatedBehindALaterOne() {
+        assertThat(answerOf(killHomeAfter("rpush k a", "rpush k b"))).isEqualTo(Reply.of(2));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void noNumberIsGivenTwiceIfTheWriteIdOfAFirstAttemptComesLate(boolean isScript) {
+        repairFirstAttemptIntoNextHome();
+        c.node("n2").machine().endpoint().scheduler().schedule(() -> losesPulls = false, 8 * SECOND);
+
+        List<Reply> numbers = new ArrayList<>();
+        for (int draw = 0; draw < 60; draw++) {
+            Reply reply = isScript
+                    ? c.await(clientAt("n2").script(List.of("k"), keys -> ProgramClient.call(keys, List.of("incr k"))))
+                    : run("n2", "incr k");
+            if (reply instanceof Reply.Int) {
+                numbers.add(reply);
+            }
+            c.pass(200 * MILLI);
+        }
+
+        assertThat(numbers)
+                .hasSizeGreaterThan(55)
+                .isEqualTo(IntStream.range(2, 2 + numbers.size())
+                        .mapToObj(Reply::of)
+                        .toList());
+    }
+
+    @Test
+    void theKeyIsServedAgainIfThatWriteIdNeverComes() {
+        repairFirstAttemptIntoNextHome();
+        c.node("n1").kill();
+        losesPulls = false;
+        assertThat(run("n2", "get k")).asString().contains("TRYAGAIN");
+
+        c.pass(30 * SECOND);
+
+        assertThat(run("n2", "get k")).isInstanceOf(Reply.Bulk.class);
+    }
+
+    /** The other replicas get only the change of the later command. */
+    private CompletionStage<Reply> killHomeAfter(String unanswered, String later) {
+        losesPulls = true;
+        losesNextAnswer = true;
+        CompletionStage<Reply> first = begin("n2", unanswered);
+        c.pass(20 * MILLI);
+        var _ = begin("n1", later);
+        c.pass(20 * MILLI);
+        c.node("n1").kill();
+        losesPulls = false;
+        return first;
+    }
+
+    private Reply answerOf(CompletionStage<Reply> first) {
+        lostAnswer.complete(Outcome.unknown("the connection broke"));
+        return c.await(first);
+    }
+
+    private void repairFirstAttemptIntoNextHome() {
+        losesPulls = true;
+        losesNextAnswer = true;
+        CompletionStage<Reply> first = begin("n2", "incr k");
+        c.pass(20 * MILLI);
+        c.node("n1").kill();
+        assertThat(answerOf(first)).isEqualTo(Reply.of(1));
+        // While n1 lacks this write, it does not become the home again.
+        c.node("n2").put("{k}other", "v");
+        c.pass(10 * SECOND);
+        c.node("n1").start();
+        for (int read = 0; read < 100 && sharesAt("n2") < 2; read++) {
+            var _ = begin("n1", "get k");
+            c.pass(50 * MILLI);
+        }
+        assertThat(sharesAt("n2")).isEqualTo(2);
+    }
+
+    private long sharesAt(String node) {
+        return c.node(node).row("k").leaves().stream().filter(Cancels::isShare).count();
+    }
+
+    private ProgramClient clientAt(String node) {
+        return new ProgramClient(c.node(node), UnaryOperator.identity());
+    }
+
+    private CompletionStage<Reply> begin(String node, String line) {
+        return clientAt(node).pipeline(List.of(line)).thenApply(List::getFirst);
+    }
+
+    private Reply run(String node, String line) {
+        return c.await(begin(node, line));
+    }
+}
