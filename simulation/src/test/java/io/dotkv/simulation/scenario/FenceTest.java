@@ -141,7 +141,7 @@ class FenceTest {
                 : real.call(call).whenComplete((answer, _) -> answersToN1.put(node, answer));
     }
 
-    private static CompletionStage<Outcome<HomeCall.PollAnswer>> absent(HomeCall.Poll call) {
+    static CompletionStage<Outcome<HomeCall.PollAnswer>> absent(HomeCall.Poll call) {
         return CompletableFuture.completedFuture(Outcome.done(new HomeCall.PollAnswer(
                 Collections.nCopies(call.requests().size(), HomePromise.ABSENT), List.of(), false, 0)));
     }

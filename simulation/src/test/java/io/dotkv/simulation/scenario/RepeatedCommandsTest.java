@@ -7,10 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.types.Cancels;
+import io.dotkv.replication.api.Consistency;
 import io.dotkv.simulation.SimulatedCluster;
 import io.dotkv.simulation.TamperedStorage;
 import io.dotkv.simulation.machine.FaultHooks;
 import io.dotkv.storage.api.Execution;
+import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
@@ -18,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiPredicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -26,7 +29,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The home n1 has run a command of n2 without an answer, and is replaced. The command must not count twice. */
 @Tag("simulation")
@@ -34,6 +36,10 @@ class RepeatedCommandsTest {
     private final CompletableFuture<Outcome<List<Execution>>> lostAnswer = new CompletableFuture<>();
     private boolean losesNextAnswer;
     private boolean losesPulls;
+    private BiPredicate<String, String> losesDeltas = (_, _) -> false;
+
+    /** The polls between n1 and the others find no replica, so n1 is replaced and does not learn of it. */
+    private boolean isN1Missed;
 
     private final SimulatedCluster c =
             SimulatedCluster.of(SimulatedCluster.Setup.of(3).with(new FaultHooks() {
@@ -43,8 +49,21 @@ class RepeatedCommandsTest {
                             .on(Requests.Execute.class, call -> {
                                 boolean isLost = losesNextAnswer;
                                 losesNextAnswer = false;
-                                return isLost ? real.call(call).thenCompose(_ -> lostAnswer) : real.call(call);
+                                var answer = real.call(call);
+                                return isLost ? lostAnswer : answer;
                             })
+                            .on(
+                                    Requests.Apply.class,
+                                    call -> !call.epoch().isNone() && losesDeltas.test(caller.name(), node.name())
+                                            ? CompletableFuture.completedFuture(Outcome.unknown("it was lost"))
+                                            : real.call(call))
+                            .on(
+                                    HomeCall.Poll.class,
+                                    call -> isN1Missed
+                                                    && caller.name().equals("n1")
+                                                            != node.name().equals("n1")
+                                            ? FenceTest.absent(call)
+                                            : real.call(call))
                             .on(
                                     Requests.Absorb.class,
                                     call -> losesPulls
@@ -62,7 +81,7 @@ class RepeatedCommandsTest {
 
     @AfterEach
     void nothingIsViolated() {
-        losesPulls = false;
+        endFaults();
         c.close();
     }
 
@@ -108,9 +127,9 @@ class RepeatedCommandsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void noNumberIsGivenTwiceIfTheWriteIdOfAFirstAttemptComesLate(boolean isScript) {
-        repairFirstAttemptIntoNextHome();
+    @CsvSource({"n2, false", "n2, true", "n3, false"})
+    void noNumberIsGivenTwiceIfTheWriteIdOfAFirstAttemptComesLate(String home, boolean isScript) {
+        repairFirstAttemptInto(home);
         c.node("n2").machine().endpoint().scheduler().schedule(() -> losesPulls = false, 8 * SECOND);
 
         List<Reply> numbers = new ArrayList<>();
@@ -133,7 +152,7 @@ class RepeatedCommandsTest {
 
     @Test
     void theKeyIsServedAgainIfThatWriteIdNeverComes() {
-        repairFirstAttemptIntoNextHome();
+        repairFirstAttemptInto("n2");
         c.node("n1").kill();
         losesPulls = false;
         assertThat(run("n2", "get k")).asString().contains("TRYAGAIN");
@@ -141,6 +160,52 @@ class RepeatedCommandsTest {
         c.pass(30 * SECOND);
 
         assertThat(run("n2", "get k")).isInstanceOf(Reply.Bulk.class);
+    }
+
+    @Test
+    void aLaterHomeDoesNotWaitForTheIdOfAWriteThatTheRepeatHasSeen() {
+        losesPulls = true;
+        losesDeltas = (_, to) -> to.equals("n3");
+        assertThat(run("n1", "incr k")).isEqualTo(Reply.of(1));
+        c.node("n1").kill();
+        losesDeltas = (_, _) -> false;
+        losesNextAnswer = true;
+        assertThat(answerOf(begin("n2", "incr k"))).isEqualTo(Reply.of(2));
+        losesPulls = false;
+        attractHomeTo("n3");
+
+        assertThat(run("n3", "incr k")).isEqualTo(Reply.of(3));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"set k late", "del k"})
+    void aFirstAttemptThatHasWaitedForALatchReplacesNoWriteOfTheNextHome(String line) {
+        run("n1", "set k old");
+        ProgramClient holder = clientAt("n1");
+        var script = holder.script(List.of("k"), _ -> holder.after(3 * SECOND, Reply.OK));
+        c.pass(20 * MILLI);
+        losesNextAnswer = true;
+        CompletionStage<Reply> first = begin("n2", line);
+        c.pass(20 * MILLI);
+        isN1Missed = true;
+        losesPulls = true;
+        losesDeltas = (from, to) -> from.equals("n2") && to.equals("n1");
+        c.pass(SECOND);
+        assertThat(answerOf(first)).isIn(Reply.OK, Reply.of(1));
+        assertThat(run("n3", "set k new")).isEqualTo(Reply.OK);
+        c.await(script);
+        c.pass(SECOND);
+
+        endFaults();
+        c.settle();
+
+        assertThat(run("n3", "get k")).isEqualTo(Reply.text("new"));
+    }
+
+    private void endFaults() {
+        isN1Missed = false;
+        losesPulls = false;
+        losesDeltas = (_, _) -> false;
     }
 
     /** The other replicas get only the change of the later command. */
@@ -161,7 +226,7 @@ class RepeatedCommandsTest {
         return c.await(first);
     }
 
-    private void repairFirstAttemptIntoNextHome() {
+    private void repairFirstAttemptInto(String home) {
         losesPulls = true;
         losesNextAnswer = true;
         CompletionStage<Reply> first = begin("n2", "incr k");
@@ -170,13 +235,22 @@ class RepeatedCommandsTest {
         assertThat(answerOf(first)).isEqualTo(Reply.of(1));
         // While n1 lacks this write, it does not become the home again.
         c.node("n2").put("{k}other", "v");
-        c.pass(10 * SECOND);
+        attractHomeTo(home);
         c.node("n1").start();
-        for (int read = 0; read < 100 && sharesAt("n2") < 2; read++) {
+        for (int read = 0; read < 100 && sharesAt(home) < 2; read++) {
             var _ = begin("n1", "get k");
             c.pass(50 * MILLI);
         }
-        assertThat(sharesAt("n2")).isEqualTo(2);
+        assertThat(sharesAt(home)).isEqualTo(2);
+    }
+
+    private void attractHomeTo(String node) {
+        for (int read = 0; read < 900; read++) {
+            run(node, "get {k}other");
+            c.pass(100 * MILLI);
+        }
+        assertThat(c.node(node).replication().home().current(Consistency.QUORUM))
+                .contains(new NodeId(node));
     }
 
     private long sharesAt(String node) {

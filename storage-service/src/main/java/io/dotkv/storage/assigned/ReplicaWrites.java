@@ -169,6 +169,7 @@ public final class ReplicaWrites {
         if (found.replica().replicatedWrites().applyWhole(delta, request.requestId()) < 0) {
             return Outcome.refused(found.state().retired());
         }
+        found.replica().retries().applied(delta, request.epoch());
         found.shard().observe(delta);
         return Outcome.done(found.replica());
     }

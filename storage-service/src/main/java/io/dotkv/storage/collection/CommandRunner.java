@@ -205,7 +205,7 @@ public final class CommandRunner {
         Dot dot = ports.rows().next(attempt.own);
         String requestId = requestIdOf(command, attempt);
         Delta delta = new Delta(key, List.of(), DotSet.of(dot), List.of(dot))
-                .withAttempt(new OwnAttempt(Ranking.ASKED, 0, true, false).ofPut(attempt.time.get(), HybridTime.ZERO));
+                .withAttempt(new OwnAttempt(Ranking.ASKED, 0, true, true).ofPut(attempt.time.get(), HybridTime.ZERO));
         ports.rows().join(delta, row, WriteId.of(requestId, key));
         return Execution.staged(reply, Executed.Effect.NONE, delta, requestId);
     }

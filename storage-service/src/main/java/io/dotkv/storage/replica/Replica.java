@@ -130,7 +130,7 @@ public final class Replica {
         this.localWrites = new LocalWrites(collections, settings.keyLimits());
         this.parts = new DurableParts(
                 rows, expiry, new DurableParts.RareParts(indexes, answers, rows.writeIds(), retired, life));
-        this.retries = new RetriedCommands(engine, rows, history, peers);
+        this.retries = new RetriedCommands(engine, epochs, rows, history, peers);
         this.rollback = new Rollback(rows, indexes, engine);
         this.readers = new ReadView(engine, store, present());
     }

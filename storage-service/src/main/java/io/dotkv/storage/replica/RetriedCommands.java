@@ -5,8 +5,12 @@ import com.google.common.collect.Iterables;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Actor;
+import io.dotkv.kernel.AttemptFacts;
+import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.Row;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.storage.api.HomeEpoch;
 import io.dotkv.storage.api.Refusal;
@@ -43,10 +47,11 @@ public final class RetriedCommands {
      */
     private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** In a later epoch, a leaf without a write id is mostly that of a home in between, which may be gone. */
+    /** After a further takeover, a leaf without a write id is mostly that of a home in between, which may be gone. */
     private static final long LATER_WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final Engine engine;
+    private final EpochAcceptor epochs;
     private final RowWriter rows;
     private final PeerProgress peers;
     private final DuplicateWrites duplicates;
@@ -58,20 +63,46 @@ public final class RetriedCommands {
 
     private record Retried(HomeEpoch epoch, DotSet known, OptionalLong waitsSinceNanos) {}
 
-    RetriedCommands(Engine engine, RowWriter rows, HistoryWriter history, PeerProgress peers) {
+    RetriedCommands(Engine engine, EpochAcceptor epochs, RowWriter rows, HistoryWriter history, PeerProgress peers) {
         this.engine = engine;
+        this.epochs = epochs;
         this.peers = peers;
         this.rows = rows;
         this.duplicates = new DuplicateWrites(rows, history);
     }
 
-    /** Notes that a command runs here although another replica may have run it. */
+    /** Notes that a command runs in this epoch although a former home may have run it. */
     public void retry(Key key, HomeEpoch epoch) {
         retried.putLast(key, new Retried(epoch, rows.clock(), OptionalLong.empty()));
         if (retried.size() > MAX_KEYS) {
             retried.pollFirstEntry();
         }
         retriedKeys = ImmutableSet.copyOf(retried.sequencedKeySet());
+    }
+
+    /**
+     * Notes the write of a home. If that has repeated it, this replica may be the home when the first attempt comes.
+     */
+    public void applied(Delta write, HomeEpoch epoch) {
+        AttemptFacts attempt = write.attempt();
+        if (attempt != null && attempt.isPreferred() && !epoch.isNone()) {
+            retry(write.key(), epoch);
+        }
+    }
+
+    /**
+     * Refuses a command if another replica has written its key while it waited. This home may have been replaced, and
+     * the command repeated, so that it would replace writes that have followed its reply. Otherwise its coordinator
+     * sends it again.
+     */
+    public void requireNotOvertaken(Row row, long arrivedMillis, Actor own) {
+        for (Leaf leaf : row.leaves()) {
+            if (leaf.time().millis() > arrivedMillis
+                    && mayBeOtherHome(leaf.dot().actor(), own)) {
+                throw new NotServedException(
+                        Refusal.Reason.OVERLOADED, "another replica has written the key while the command waited");
+            }
+        }
     }
 
     /** Whether a read of the key has to {@link #settle} it first. Any thread. */
@@ -98,7 +129,7 @@ public final class RetriedCommands {
     private DotSet eventsBehindGaps(Actor own) {
         DotSet events = rows.clock().minus(rows.clock().base());
         for (Actor actor : events.actors()) {
-            if (actor.equals(own) || !isNear(actor)) {
+            if (!mayBeOtherHome(actor, own)) {
                 events = events.minus(DotSet.upTo(actor, events.highest(actor)));
             }
         }
@@ -125,11 +156,11 @@ public final class RetriedCommands {
      *
      * @throws NotServedException while the key has a new leaf that may be such an attempt
      */
-    public void settle(Key key, HomeEpoch epoch, Actor own, Clock clock) {
+    public void settle(Key key, Actor own, Clock clock) {
         try {
             Retried retry = retried.isEmpty() ? null : retried.get(key);
             if (retry != null) {
-                awaitWriteIds(key, retry, epoch, clock.monotonicNanos());
+                awaitWriteIds(key, retry, clock.monotonicNanos());
             }
             if (rows.writes().hasNewAttempt(key) && Holders.mayRewrite(rows.holds(), key)) {
                 duplicates.settle(
@@ -140,17 +171,21 @@ public final class RetriedCommands {
         }
     }
 
-    private void awaitWriteIds(Key key, Retried retry, HomeEpoch epoch, long nowNanos) throws DamagedRowException {
+    private void awaitWriteIds(Key key, Retried retry, long nowNanos) throws DamagedRowException {
         DotSet unnamed = rows.writeIds().unknown().minus(retry.known);
         long sinceNanos = retry.waitsSinceNanos.orElse(nowNanos);
         if (!unnamed.isEmpty()
                 && Iterables.any(rows.row(key).dots().intersect(unnamed).actors(), this::isNear)
-                && nowNanos - sinceNanos < (epoch.equals(retry.epoch) ? WAIT_NANOS : LATER_WAIT_NANOS)) {
+                && nowNanos - sinceNanos < (epochs.hasEnded(retry.epoch) ? LATER_WAIT_NANOS : WAIT_NANOS)) {
             retried.put(key, new Retried(retry.epoch, retry.known, OptionalLong.of(sinceNanos)));
             throw new NotServedException(Refusal.Reason.OVERLOADED, "the key may have two attempts of one write");
         } else if (retry.waitsSinceNanos.isPresent()) {
             retry(key, retry.epoch);
         }
+    }
+
+    private boolean mayBeOtherHome(Actor actor, Actor own) {
+        return !actor.equals(own) && isNear(actor);
     }
 
     /** A former home is in this region. The writes of other regions can lack their ids all the time. */

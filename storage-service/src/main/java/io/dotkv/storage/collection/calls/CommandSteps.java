@@ -130,7 +130,7 @@ final class CommandSteps {
             return repeatedPastHolder(id, command, replica);
         }
         if (!request.mode().epoch().isNone()) {
-            replica.retries().settle(key, request.mode().epoch(), own, shard.clock());
+            replica.retries().settle(key, own, shard.clock());
             if (request.mode().has(Requests.Execute.Option.HAS_ASKED)) {
                 replica.retries().retry(key, request.mode().epoch());
             }
@@ -208,6 +208,12 @@ final class CommandSteps {
             replica.retries().requireNoHiddenAttempt(command, own);
         }
         long wallMillis = shard.clock().wallMillis();
+        if (mayHaveOutlastedEpoch(wallMillis)
+                && command.writes()
+                && request.mode().keepsReplies()
+                && !request.mode().isDeferred()) {
+            replica.retries().requireNotOvertaken(runner.row(command.key()), arrivedMillis, own);
+        }
         shard.allowPauses(replica);
         CommandRunner.Attempt attempt = new CommandRunner.Attempt(
                 id,
@@ -239,10 +245,12 @@ final class CommandSteps {
      * the write must not win over those of the next one. A write is always later than the values that it has seen.
      */
     private Supplier<HybridTime> timeOf(Shard shard, long wallMillis) {
+        return mayHaveOutlastedEpoch(wallMillis) ? () -> HybridTime.ofMillis(arrivedMillis) : shard::nextTime;
+    }
+
+    private boolean mayHaveOutlastedEpoch(long wallMillis) {
         return wallMillis - arrivedMillis > LONG_WAIT_MILLIS
-                        && !request.mode().epoch().isNone()
-                ? () -> HybridTime.ofMillis(arrivedMillis)
-                : shard::nextTime;
+                && !request.mode().epoch().isNone();
     }
 
     /** @throws NotServedException if the id belongs to a command with other arguments */

@@ -20,7 +20,7 @@ import java.util.zip.CRC32C;
 public record OwnAttempt(Ranking ranking, int digest, boolean isKept, boolean isPreferred) {
     /** The facts of a put that replaces a plain row. */
     public AttemptFacts ofPut(HybridTime time, HybridTime replaced) {
-        return new AttemptFacts(ranking.rankOf(time, replaced), 1, 0, digest, isKept, List.of());
+        return new AttemptFacts(ranking.rankOf(time, replaced), 1, 0, digest, isKept, List.of(), isPreferred);
     }
 
     /**
