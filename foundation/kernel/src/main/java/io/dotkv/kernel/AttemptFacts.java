@@ -16,7 +16,8 @@ import java.util.List;
  * @param isKept whether all replicas keep its leaves beyond their expiry while those of another attempt live
  * @param amounts what it has added to counters
  * @param isPreferred whether its additions count before those of other attempts. That is set for a command that a home
- *     has repeated, because a reset may take this attempt away before the first one arrives from the former home
+ *     has repeated, because a reset may take this attempt away before the first one arrives from the former home. Other
+ *     replicas recognise such a repeat by it
  */
 public record AttemptFacts(
         HybridTime rank, int steps, int shape, int digest, boolean isKept, List<Amount> amounts, boolean isPreferred) {
