@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiPredicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -103,6 +104,16 @@ class RepeatedCommandsTest {
     }
 
     @Test
+    void norIsItRepeatedInALargeCollection() {
+        run("n1", hashWith(2000));
+
+        assertThat(answerOf(killHomeAfter("hdel k f", "hsetnx k f new")))
+                .asString()
+                .contains("UNKNOWN");
+        assertThat(run("n3", "hget k f")).isEqualTo(Reply.text("new"));
+    }
+
+    @Test
     void norIsItRepeatedOnceTheNextHomeHasReplacedThatWrite() {
         run("n1", "set k old");
         CompletionStage<Reply> first = killHomeAfter("del k", "set k new nx");
@@ -181,6 +192,58 @@ class RepeatedCommandsTest {
     @CsvSource({"set k late", "del k"})
     void aFirstAttemptThatHasWaitedForALatchReplacesNoWriteOfTheNextHome(String line) {
         run("n1", "set k old");
+        overtake(line, "set k new");
+
+        assertThat(run("n3", "get k")).isEqualTo(Reply.text("new"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, hset k f late", "1, hdel k f", "2000, hset k f late", "2000, hdel k f", "2000, del k"})
+    void norDoesItReplaceAField(int otherFields, String line) {
+        run("n1", hashWith(otherFields));
+        overtake(line, "hset k f new");
+
+        assertThat(run("n3", "hget k f")).isEqualTo(Reply.text("new"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, hdel k f", "1, del k", "2000, hdel k f", "2000, del k"})
+    void norDoesItBringADeletedFieldBack(int otherFields, String delete) {
+        run("n1", hashWith(otherFields));
+        overtake("hset k f late", delete);
+
+        assertThat(run("n3", "hexists k f")).isEqualTo(Reply.of(0));
+    }
+
+    @Test
+    void norDoesItBringADeletedStringBack() {
+        run("n1", "set k old");
+        overtake("set k late", "del k");
+
+        assertThat(run("n3", "exists k")).isEqualTo(Reply.of(0));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, hdel k f", "1, del k", "2000, hdel k f", "2000, del k"})
+    void aFirstAttemptThatReturnsWithItsNodeBringsNoDeletedFieldBack(int otherFields, String delete) {
+        run("n1", hashWith(otherFields));
+        assertThat(answerOf(killHomeAfter("hset k f twice", "get {k}other"))).isEqualTo(Reply.of(0));
+        assertThat(run("n3", delete)).isEqualTo(Reply.of(1));
+
+        c.node("n1").start();
+        c.settle();
+
+        assertThat(run("n3", "hexists k f")).isEqualTo(Reply.of(0));
+    }
+
+    private static String hashWith(int otherFields) {
+        return IntStream.range(0, otherFields)
+                .mapToObj(field -> " f" + field + " v")
+                .collect(Collectors.joining("", "hset k f old", ""));
+    }
+
+    /** A command waits at n1 until the next home has repeated it, and has run a later one. */
+    private void overtake(String line, String later) {
         ProgramClient holder = clientAt("n1");
         var script = holder.script(List.of("k"), _ -> holder.after(3 * SECOND, Reply.OK));
         c.pass(20 * MILLI);
@@ -191,15 +254,13 @@ class RepeatedCommandsTest {
         losesPulls = true;
         losesDeltas = (from, to) -> from.equals("n2") && to.equals("n1");
         c.pass(SECOND);
-        assertThat(answerOf(first)).isIn(Reply.OK, Reply.of(1));
-        assertThat(run("n3", "set k new")).isEqualTo(Reply.OK);
+        assertThat(answerOf(first)).isIn(Reply.OK, Reply.of(0), Reply.of(1));
+        assertThat(run("n3", later)).isIn(Reply.OK, Reply.of(0), Reply.of(1));
         c.await(script);
         c.pass(SECOND);
 
         endFaults();
         c.settle();
-
-        assertThat(run("n3", "get k")).isEqualTo(Reply.text("new"));
     }
 
     private void endFaults() {

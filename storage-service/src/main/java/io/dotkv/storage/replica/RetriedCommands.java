@@ -9,7 +9,6 @@ import io.dotkv.kernel.AttemptFacts;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
-import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.storage.api.HomeEpoch;
@@ -93,15 +92,15 @@ public final class RetriedCommands {
     /**
      * Refuses a command if another replica has written its key while it waited. This home may have been replaced, and
      * the command repeated, so that it would replace writes that have followed its reply. Otherwise its coordinator
-     * sends it again.
+     * sends it again. A delete leaves no leaf, but lies behind a gap while the repeat is unknown here.
      */
-    public void requireNotOvertaken(Row row, long arrivedMillis, Actor own) {
-        for (Leaf leaf : row.leaves()) {
-            if (leaf.time().millis() > arrivedMillis
-                    && mayBeOtherHome(leaf.dot().actor(), own)) {
-                throw new NotServedException(
-                        Refusal.Reason.OVERLOADED, "another replica has written the key while the command waited");
-            }
+    public void requireNotOvertaken(Key key, Row row, long arrivedMillis, Actor own) {
+        boolean hasLaterLeaf = row.leaves().stream()
+                .anyMatch(leaf -> leaf.time().millis() > arrivedMillis
+                        && mayBeOtherHome(leaf.dot().actor(), own));
+        if (hasLaterLeaf || mayBeOf(key, eventsBehindGaps(own))) {
+            throw new NotServedException(
+                    Refusal.Reason.OVERLOADED, "another replica has written the key while the command waited");
         }
     }
 

@@ -212,7 +212,7 @@ final class CommandSteps {
                 && command.writes()
                 && request.mode().keepsReplies()
                 && !request.mode().isDeferred()) {
-            replica.retries().requireNotOvertaken(runner.row(command.key()), arrivedMillis, own);
+            replica.retries().requireNotOvertaken(command.key(), runner.row(command.key()), arrivedMillis, own);
         }
         shard.allowPauses(replica);
         CommandRunner.Attempt attempt = new CommandRunner.Attempt(
