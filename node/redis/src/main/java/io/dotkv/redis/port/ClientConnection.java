@@ -239,8 +239,21 @@ public final class ClientConnection extends ChannelDuplexHandler implements Repl
         if (holdsTooMuch(isPush, isRead)) {
             cut(Cut.SLOW_CLIENT);
         } else if (isPush || profile.takes(command)) {
-            encoder.write(sent, session.protocol() == 3);
+            encode(sent, isRead);
+        }
+    }
+
+    /** A write has run, so no error can replace its reply. Without memory for that, the connection is closed. */
+    private void encode(Reply reply, boolean isKnownToFit) {
+        if (!isKnownToFit && !replies.mayOverdrawBy(Reply.weightBytes(reply))) {
+            cut(Cut.NO_ROOM);
+            return;
+        }
+        try {
+            encoder.write(reply, session.protocol() == 3);
             replies.flushSoon();
+        } catch (OutOfMemoryError noNetworkMemory) {
+            exceptionCaught(context, noNetworkMemory);
         }
     }
 

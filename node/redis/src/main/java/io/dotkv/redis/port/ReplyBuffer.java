@@ -101,6 +101,14 @@ final class ReplyBuffer implements ReplyEncoder.Sink {
         return heldBytes() > CHUNK_BYTES && budget.heldBytes() > budget.maxBytes() + budget.maxBytes() / 2;
     }
 
+    /**
+     * Whether a reply of about this size may exceed the budget. Three budgets leave a quarter of the network memory to
+     * other work.
+     */
+    boolean mayOverdrawBy(long bytes) {
+        return hasRoomFor(bytes) || budget.heldBytes() + bytes <= 3 * budget.maxBytes();
+    }
+
     @Override
     public ByteBuf room(int bytes) {
         if (chunk.maxWritableBytes() < bytes) {

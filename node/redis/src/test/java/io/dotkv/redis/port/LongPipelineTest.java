@@ -25,6 +25,7 @@ import io.dotkv.server.connection.OpenConnection;
 import io.dotkv.server.connection.TurnedAway;
 import io.dotkv.server.http.HealthRoute;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
@@ -44,6 +45,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client that sends all its requests before it reads, through a socket without buffers. */
@@ -140,10 +142,15 @@ class LongPipelineTest {
         }
     }
 
+    private void echo(String word) {
+        String request = "*2\r\n$4\r\nECHO\r\n$" + word.length() + "\r\n" + word + "\r\n";
+        channel.writeInbound(Unpooled.copiedBuffer(request, ISO_8859_1));
+    }
+
     private void sendWhileTheNodeReads() {
         for (work(); sent < REQUESTS && channel.config().isAutoRead(); work()) {
-            String request = "*2\r\n$4\r\nECHO\r\n$" + WORD_BYTES + "\r\n" + word(sent++) + "\r\n";
-            channel.writeInbound(Unpooled.copiedBuffer(request, ISO_8859_1));
+            echo(word(sent++));
+
             assertThat(List.of(requests.isExceeded(), replies.isExceeded())).containsOnly(false);
         }
     }
@@ -219,6 +226,34 @@ class LongPipelineTest {
         sendWhileTheNodeReads();
 
         assertThat(readAll()).isEqualTo(repliesOf(REQUESTS));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 100000, true", "3, 100, true", "3, 100000, false"})
+    void repliesThatCannotBeRefusedTakeAtMostThreeBudgets(long mibOfOthers, int bytes, boolean isSent)
+            throws IOException {
+        connect(folder, 0);
+        replies.add(mibOfOthers * MIB);
+        echo("v".repeat(bytes));
+        replies.release(mibOfOthers * MIB);
+
+        assertThat(readAll()).hasSize(isSent ? 1 : 0);
+        assertThat(channel.isOpen()).isEqualTo(isSent);
+    }
+
+    @Test
+    void aReplyWithoutNetworkMemoryClosesItsConnection() throws IOException {
+        connect(folder, 0);
+        channel.config().setAllocator(new PooledByteBufAllocator() {
+            @Override
+            public ByteBuf ioBuffer(int initialCapacity, int maxCapacity) {
+                throw new OutOfMemoryError("no direct memory");
+            }
+        });
+        echo("v");
+        work();
+
+        assertThat(channel.isOpen()).isFalse();
     }
 
     @Test
