@@ -250,6 +250,19 @@ class ColdRowsTest {
     }
 
     @Test
+    void aLargeReplyDoesNotWaitForAGroup() {
+        engine.isSlow = false;
+        replies(send(0, "set large " + "v".repeat(100_000)));
+        List<String> answered = new ArrayList<>();
+        for (String key : List.of("hot", "large")) {
+            var _ = send(0, "getex " + key).thenRun(() -> answered.add(key));
+        }
+        time.runFor(SECOND);
+
+        assertThat(answered).containsExactly("large", "hot");
+    }
+
+    @Test
     void aDefectInAPipelineOfReadsIsReportedAndAnswered() {
         List<RuntimeException> defects = new ArrayList<>();
         storage.onDefect(defects::add);

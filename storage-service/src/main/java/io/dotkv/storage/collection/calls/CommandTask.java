@@ -51,6 +51,9 @@ final class CommandTask implements Task {
     /** No further command begins once the replies and changes have this many bytes. */
     static final long ANSWER_BYTES = 1 << 20;
 
+    /** Larger replies do not wait for a group, which would hold all their memory at once. */
+    private static final long GROUPED_BYTES = 64 << 10;
+
     private final StorageState.Found first;
     private final Requests.Execute request;
     private final Shared shared;
@@ -214,7 +217,7 @@ final class CommandTask implements Task {
         } else if (done.isEmpty()) {
             awaited = steps.blocker();
             awaited.await(this::resume);
-        } else if (!steps.awaitsBatch() && shards.size() == 1 && mayOvertake()) {
+        } else if (!steps.awaitsBatch() && shards.size() == 1 && mayOvertake() && bytes <= GROUPED_BYTES) {
             first.shard().answerInGroup(this);
         } else if (!steps.awaitsBatch()) {
             answerDone();
