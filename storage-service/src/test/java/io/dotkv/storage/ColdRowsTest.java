@@ -263,6 +263,20 @@ class ColdRowsTest {
     }
 
     @Test
+    void aBatchEndsWhenItsRepliesAreLarge() {
+        engine.isSlow = false;
+        replies(send(0, "set large " + "v".repeat(1_000_000)));
+        pace.writeNanos = 10 * MILLISECOND;
+        var answers = Stream.generate(() -> send(0, "incr hot", "get large"))
+                .limit(30)
+                .toList();
+        time.runFor(15 * MILLISECOND);
+
+        assertThat(answers).filteredOn(CompletableFuture::isDone).hasSize(9);
+        assertThat(replies(answers.getLast())).startsWith(Reply.of(33));
+    }
+
+    @Test
     void aDefectInAPipelineOfReadsIsReportedAndAnswered() {
         List<RuntimeException> defects = new ArrayList<>();
         storage.onDefect(defects::add);

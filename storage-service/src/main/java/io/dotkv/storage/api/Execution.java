@@ -59,8 +59,13 @@ public record Execution(
         return new Execution(reply, effect, delta, requestId, fenceThen, 0, unconfirmed);
     }
 
+    /** About how much memory the reply holds. */
+    public long replyBytes() {
+        return Reply.weightBytes(reply);
+    }
+
     /** About how much memory the execution holds, here and at its replica. */
     public long weightBytes() {
-        return Reply.weightBytes(reply) + undoBytes + (delta == null ? 0 : delta.weightBytes());
+        return replyBytes() + undoBytes + (delta == null ? 0 : delta.weightBytes());
     }
 }

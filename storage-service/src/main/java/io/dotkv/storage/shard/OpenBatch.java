@@ -58,6 +58,11 @@ final class OpenBatch {
         bytes += replica.takeNewBytes();
     }
 
+    /** Counts memory that is held until the batch is written. */
+    void hold(long heldBytes) {
+        bytes += heldBytes;
+    }
+
     void defer(Replica replica, long heldBytes) {
         add(replica);
         bytes += heldBytes;

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * {@link #isOver}.
  */
 public final class Shard {
-    /** A small change of a large row holds the whole row; a batch ends when its rows have so many bytes. */
+    /** A batch ends when its rows and replies have so many bytes. A small change holds the whole row. */
     static final long BATCH_BYTES = 8 << 20;
 
     private static final long STOPPED_NAP_NANOS = 1_000_000;
@@ -246,6 +246,11 @@ public final class Shard {
     /** The same for a change that can be undone. Other batches leave it out, unless they have its replica. */
     public void deferAlone(Replica replica) {
         batch.deferAlone(replica);
+    }
+
+    /** The running task holds replies of this size until its batch is durable. Tasks only. */
+    public void holdReplies(long bytes) {
+        batch.hold(bytes);
     }
 
     /** The running task writes an entry that belongs to no replica. Tasks only. */

@@ -187,6 +187,7 @@ final class CommandTask implements Task {
         }
         Refusal refusal = null;
         long bytes = 0;
+        long replyBytes = 0;
         int work = 0;
         while (done.size() < request.requests().size() && bytes < ANSWER_BYTES && work < Requests.Execute.STEPS) {
             KeyRequest command = request.requests().get(done.size());
@@ -210,6 +211,7 @@ final class CommandTask implements Task {
                 break;
             }
             bytes += done.getLast().weightBytes();
+            replyBytes += done.getLast().replyBytes();
             work += stepsOf(command, done.getLast());
         }
         if (done.isEmpty() && refusal != null) {
@@ -217,9 +219,11 @@ final class CommandTask implements Task {
         } else if (done.isEmpty()) {
             awaited = steps.blocker();
             awaited.await(this::resume);
-        } else if (!steps.awaitsBatch() && shards.size() == 1 && mayOvertake() && bytes <= GROUPED_BYTES) {
+        } else if (steps.awaitsBatch()) {
+            first.shard().holdReplies(replyBytes);
+        } else if (shards.size() == 1 && mayOvertake() && replyBytes <= GROUPED_BYTES) {
             first.shard().answerInGroup(this);
-        } else if (!steps.awaitsBatch()) {
+        } else {
             answerDone();
         }
         return steps.awaitsBatch() ? first.replica() : null;
