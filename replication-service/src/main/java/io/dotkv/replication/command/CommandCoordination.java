@@ -53,6 +53,12 @@ final class CommandCoordination {
     /** No further command begins once the replies have this many bytes. The same limit holds for a call's commands. */
     static final long CALL_BYTES = 1 << 20;
 
+    /** A reply above this size needs room among the requests in flight, because it may wait for other replicas. */
+    static final long LARGE_REPLY_BYTES = 64 << 10;
+
+    /** Stands for the reply of a read for which there was no such room. */
+    static final Reply DROPPED = Reply.Failed.notApplied("The reply was dropped.");
+
     /** Commands begin only in the first tenth of the time until the deadline, so each has nearly all of that time. */
     private static final int BEGINNING_PARTS = 10;
 
@@ -111,6 +117,10 @@ final class CommandCoordination {
                 : "";
         String what = request instanceof LatchRequest ? "The latching of" : "The command" + name + " on";
         return what + " key " + KeyText.of(request.key());
+    }
+
+    static Failure tooManyReplies(String subject) {
+        return FailureMessages.overloaded(subject, "too many large replies");
     }
 
     /** Goes on when the operation has arrived, or when a pause is over. */
@@ -572,12 +582,14 @@ final class CommandCoordination {
 
     private Result<Executed> take(
             int index, NodeId node, Execution execution, CommandPath.Delivery delivery, List<CommandEffect> effects) {
-        replyBytes += Reply.weightBytes(execution.reply());
+        replyBytes += execution.replyBytes();
         if (Reply.hasCause(execution.reply(), Reply.Cause.TOO_LONG)) {
             keysOfLong.add(commands.get(index).key());
         }
 
-        if (execution.delta() == null) {
+        if (DROPPED.equals(execution.reply())) {
+            return new Result.NotApplied<>(tooManyReplies(subjectOf(commands.get(index))));
+        } else if (execution.delta() == null) {
             return new Result.Done<>(executed(execution, 0));
         }
         return switch (delivery) {

@@ -230,7 +230,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
 
     private void execute(CommandEffect.Execute call) {
         if (call.from() > 0 && !holdReplies()) {
-            ended(() -> coordination.notSent(subject -> FailureMessages.overloaded(subject, "too many large replies")));
+            ended(() -> coordination.notSent(CommandCoordination::tooManyReplies));
             return;
         }
         Topology topology = targets.topology();
@@ -260,7 +260,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
             if (!(outcome instanceof Outcome.Done<List<Execution>>(List<Execution> executions))) {
                 answered(answer, () -> failed(call, request, outcome));
             } else if (awaited.compareAndSet(answer, null)) {
-                confirm(call, request.requests().subList(0, executions.size()), executions);
+                confirm(call, request.requests().subList(0, executions.size()), withinRoom(request, executions));
             }
         });
     }
@@ -368,6 +368,30 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
         long moreBytes = Math.max(0, coordination.replyBytes() - countedBytes);
         countedBytes += moreBytes;
         return moreBytes == 0 || hold(moreBytes);
+    }
+
+    /** Reserves memory for large replies. Without room, that of a read is dropped, unless it belongs to a program. */
+    private List<Execution> withinRoom(Requests.Execute request, List<Execution> executions) {
+        if (targets.isSingleNode() || operation.holder() != 0) {
+            return executions;
+        }
+        List<Execution> kept = executions;
+        for (int at = 0; at < executions.size(); at++) {
+            long bytes = executions.get(at).replyBytes();
+            if (bytes > CommandCoordination.LARGE_REPLY_BYTES
+                    && !holdReply(bytes)
+                    && !request.requests().get(at).writes()) {
+                kept = new ArrayList<>(kept);
+                kept.set(at, executions.get(at).replying(CommandCoordination.DROPPED));
+            }
+        }
+        return kept;
+    }
+
+    private synchronized boolean holdReply(long bytes) {
+        boolean hasRoom = hold(bytes, sizeBytes);
+        countedBytes += hasRoom ? bytes : 0;
+        return hasRoom;
     }
 
     private void catchUp(CommandEffect.CatchUp call) {
