@@ -588,6 +588,7 @@ final class CommandCoordination {
         }
 
         if (DROPPED.equals(execution.reply())) {
+            hasFailed = true;
             return new Result.NotApplied<>(tooManyReplies(subjectOf(commands.get(index))));
         } else if (execution.delta() == null) {
             return new Result.Done<>(executed(execution, 0));

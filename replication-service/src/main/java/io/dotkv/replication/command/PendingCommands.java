@@ -372,7 +372,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
 
     /** Reserves memory for large replies. Without room, that of a read is dropped, unless it belongs to a program. */
     private List<Execution> withinRoom(Requests.Execute request, List<Execution> executions) {
-        if (targets.isSingleNode() || operation.holder() != 0) {
+        if (targets.isSingleNode() || operation.epochs() != null) {
             return executions;
         }
         List<Execution> kept = executions;
