@@ -8,10 +8,13 @@ package io.dotkv.kernel;
  * nodes can ignore without harm needs no feature, and neither does anything that {@link #OLDEST_FORMAT} has.
  */
 public enum Feature {
-    ;
+    /** The calls about homes, latches and programs are messages of their own, and do not pose as commands. */
+    TYPED_CALLS(8),
+    /** The writes of commands and programs commit in batches, which a majority holds before any replica applies them. */
+    BATCHES(8);
 
     /** The format of this build. No feature and no data folder has a later one. */
-    public static final int CURRENT_FORMAT = 7;
+    public static final int CURRENT_FORMAT = 8;
 
     /** The format of the last release. Nodes with an older format cannot work in a cluster with this build. */
     public static final int OLDEST_FORMAT = 7;
@@ -24,7 +27,6 @@ public enum Feature {
 
     private final int firstFormat;
 
-    @SuppressWarnings("UnusedMethod") // There is no feature between a release and the next change of the format.
     Feature(int firstFormat) {
         this.firstFormat = firstFormat;
     }
