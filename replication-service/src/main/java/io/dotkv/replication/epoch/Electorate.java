@@ -1,9 +1,11 @@
 package io.dotkv.replication.epoch;
 
+import io.dotkv.cluster.api.layout.Placement;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.route.Quorum;
 import io.dotkv.storage.api.HomeEpoch;
 import java.util.List;
+import java.util.function.IntPredicate;
 
 /**
  * The replicas that choose the home of one partition in one region. A replica is named by its index in {@code members},
@@ -17,8 +19,28 @@ import java.util.List;
  */
 record Electorate(PartitionId partition, long placement, List<Integer> members, Quorum majority, Quorum joint) {
 
+    /** @param readers how many of the members answer reads */
+    static Electorate of(PartitionId partition, Placement placement, List<Integer> members, int readers) {
+        Quorum majority = new Quorum((1L << readers) - 1, readers / 2 + 1);
+        long others = 0;
+        for (int member : placement.isReadAtNext() ? placement.current() : placement.next()) {
+            others |= placement.isMoving() && members.contains(member) ? 1L << members.indexOf(member) : 0;
+        }
+        Quorum joint = others == 0 ? majority : new Quorum(others, Long.bitCount(others) / 2 + 1, majority);
+        return new Electorate(partition, placement.version(), members, majority, joint);
+    }
+
     int readers() {
         return Long.bitCount(majority.group());
+    }
+
+    /** The set of the replicas for whose index the condition holds. */
+    long which(IntPredicate condition) {
+        long set = 0;
+        for (int replica = 0; replica < members.size(); replica++) {
+            set |= condition.test(replica) ? 1L << replica : 0;
+        }
+        return set;
     }
 
     /** The index of an epoch's home; -1 if it is none of the members. */

@@ -1,7 +1,6 @@
 package io.dotkv.replication.epoch;
 
 import io.dotkv.cluster.api.layout.Layout;
-import io.dotkv.cluster.api.layout.Placement;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.route.Quorum;
@@ -51,24 +50,10 @@ record HomeGroup(Topology topology, List<ReplicaClient> replicas, List<Electorat
         List<Integer> members = replicas.stream()
                 .map(replica -> layout.numberOf(replica.node()))
                 .toList();
-        Quorum majority = new Quorum((1L << order.size()) - 1, order.size() / 2 + 1);
-        List<Electorate> electorates = new ArrayList<>(partitions.size());
-        for (PartitionId partition : partitions) {
-            Placement placement = layout.placementOf(partition);
-            Quorum joint = placement.isMoving()
-                    ? alsoOf(placement.isReadAtNext() ? placement.current() : placement.next(), members, majority)
-                    : majority;
-            electorates.add(new Electorate(partition, placement.version(), members, majority, joint));
-        }
+        List<Electorate> electorates = partitions.stream()
+                .map(partition -> Electorate.of(partition, layout.placementOf(partition), members, order.size()))
+                .toList();
         return new HomeGroup(topology, replicas, electorates);
-    }
-
-    private static Quorum alsoOf(int[] set, List<Integer> members, Quorum majority) {
-        long group = 0;
-        for (int member : set) {
-            group |= members.contains(member) ? 1L << members.indexOf(member) : 0;
-        }
-        return group == 0 ? majority : new Quorum(group, Long.bitCount(group) / 2 + 1, majority);
     }
 
     List<Integer> members() {
@@ -85,10 +70,6 @@ record HomeGroup(Topology topology, List<ReplicaClient> replicas, List<Electorat
 
     /** The set of the replicas for whose index the condition holds. */
     long which(IntPredicate condition) {
-        long set = 0;
-        for (int replica = 0; replica < replicas.size(); replica++) {
-            set |= condition.test(replica) ? 1L << replica : 0;
-        }
-        return set;
+        return electorates.getFirst().which(condition);
     }
 }

@@ -24,7 +24,8 @@ final class HomeObservations {
     private static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long DRAIN_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(6);
 
-    private final HomeGroup group;
+    private final Electorate group;
+    private final boolean isGuest;
     private final long[] missedSinceNanos;
     private long missed;
     private long polledNanos;
@@ -43,9 +44,10 @@ final class HomeObservations {
     private long highestSinceNanos;
     private long drainBeganNanos;
 
-    HomeObservations(HomeGroup group, long nowNanos) {
+    HomeObservations(Electorate group, boolean isGuest, long nowNanos) {
         this.group = group;
-        this.missedSinceNanos = new long[group.replicas().size()];
+        this.isGuest = isGuest;
+        this.missedSinceNanos = new long[group.members().size()];
         this.polledNanos = nowNanos;
         this.comparedNanos = nowNanos - REMEMBERED_NANOS;
         this.highestSinceNanos = nowNanos;
@@ -87,7 +89,7 @@ final class HomeObservations {
     /** @param homes the set of the homes that have just failed to catch up, as a full one does */
     void stillLacking(long homes, long nowNanos) {
         lackingSinceNanos = homes == lacking ? lackingSinceNanos : nowNanos;
-        lacking = group.topology().isGuest() ? 0 : homes;
+        lacking = isGuest ? 0 : homes;
     }
 
     void drains(long nowNanos) {
@@ -101,7 +103,7 @@ final class HomeObservations {
      *     and again does not get the commands back each time
      */
     List<Integer> toAvoid(boolean isTakeover, long nowNanos) {
-        if (group.topology().isGuest()) {
+        if (isGuest) {
             return List.of();
         }
         long lately = nowNanos - polledNanos < REMEMBERED_NANOS ? missed : 0;
