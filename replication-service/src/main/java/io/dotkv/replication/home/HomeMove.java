@@ -17,12 +17,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * One attempt of this node to become the home. The node drains the storage of the present home, waits until its own
- * storage has all events of the drained one, and then proposes the next layout. So the new home misses no command of
- * the old home.
+ * One attempt of this node to become the home that the layout prefers. Commands in epochs go on meanwhile, and the
+ * handover of the epochs moves them afterwards.
  *
- * <p>Commands wait meanwhile. A drain lasts only for a short time, unless this node renews it. So if a step fails or
- * takes too long, the drain ends by itself, and the old home takes commands again.
+ * <p>Commands at {@code ONE} follow the layout alone. So the node drains them at the present home, waits until its own
+ * storage has all events of that home, and then proposes the next layout. A drain lasts only for a short time, unless
+ * this node renews it. So if a step fails or takes too long, the old home takes these commands again.
  */
 final class HomeMove {
 

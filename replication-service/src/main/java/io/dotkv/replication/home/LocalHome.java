@@ -17,8 +17,10 @@ import io.dotkv.replication.api.HomeCensus;
 import io.dotkv.replication.api.HomeHistory;
 import io.dotkv.replication.api.HomeReports;
 import io.dotkv.replication.api.ReplicationPorts;
+import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.epoch.CensusPoll;
 import io.dotkv.replication.epoch.Homes;
+import io.dotkv.replication.epoch.IdleHomeWatch;
 import io.dotkv.replication.region.DatabaseRouter;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
@@ -37,8 +39,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The home as this node sees it. It counts the commands of the node's clients, reports them to the home, and takes the
- * home when {@link HomeChoice} says so. A node that runs the commands in place of a failed home becomes the home at
- * once, so that commands stay with it when the other returns.
+ * home when {@link HomeChoice} says so. That changes only which replica the layout prefers, and the epochs follow.
+ * Commands at {@code ONE} have no epoch. A node that runs those in place of a failed home takes the preference at once,
+ * so that they stay with it when the other returns.
  *
  * <p>{@link #tick} and {@link #take} on the scheduler of the layer, and all else on any thread.
  */
@@ -61,6 +64,8 @@ public final class LocalHome implements CommandHome, HomeReports {
     private final Supplier<@Nullable Topology> topology;
     private final LongAdder received = new LongAdder();
     private final HomeChoice choice;
+    private final IdleHomeWatch watch;
+    private volatile boolean hasCommandsWithoutEpoch;
     private long windowBeganNanos;
     private boolean isTaking;
     private @Nullable NodeId knownHome;
@@ -74,6 +79,7 @@ public final class LocalHome implements CommandHome, HomeReports {
             DatabaseRouter router) {
         this.router = router;
         this.homes = homes;
+        this.watch = new IdleHomeWatch(ports);
         this.cluster = cluster;
         this.ports = ports;
         this.topology = topology;
@@ -83,7 +89,22 @@ public final class LocalHome implements CommandHome, HomeReports {
 
     @Override
     public Optional<NodeId> current(Consistency level) {
-        return homeOf(topology.get(), List.of(), level).map(ReplicaClient::node);
+        Topology under = topology.get();
+        if (under == null || under.homeOrder(level).isEmpty()) {
+            return Optional.empty();
+        }
+        return (Homes.areFenced(under, FIRST, level) ? inForce(under) : Optional.<ReplicaClient>empty())
+                .or(() -> Optional.ofNullable(firstThatResponds(under.homeOrder(level))))
+                .map(ReplicaClient::node);
+    }
+
+    private Optional<ReplicaClient> inForce(Topology under) {
+        ReplicaClient known = homes.known(under, FIRST);
+        if (known == null) {
+            return watch.home(under);
+        }
+        watch.polled(known.node());
+        return Optional.of(known);
     }
 
     private static @Nullable ReplicaClient firstThatResponds(List<ReplicaClient> order) {
@@ -208,9 +229,15 @@ public final class LocalHome implements CommandHome, HomeReports {
                         .thenComposeAsync(under -> CensusPoll.run(under, ports), ports.scheduler()::execute);
     }
 
-    /** Counts commands of this node's clients that belong to no program. */
-    public void count(int commands) {
-        received.add(commands);
+    /** Notes commands of this node's clients. Those of a program are not counted one by one. */
+    public void count(RunCommands commands) {
+        if (commands.holder() == 0) {
+            received.add(commands.requests().size());
+        }
+        Topology under = topology.get();
+        if (!hasCommandsWithoutEpoch && under != null && !under.needsQuorum(commands.level())) {
+            hasCommandsWithoutEpoch = true;
+        }
     }
 
     /** Is called several times a second. */
@@ -220,19 +247,20 @@ public final class LocalHome implements CommandHome, HomeReports {
         long nowNanos = ports.clock().monotonicNanos();
         if (standing != null) {
             noteHome(standing.home.node(), nowNanos);
-            if (standing.present.isOwn() && received.sum() > 0) {
+            if (standing.present.isOwn() && hasCommandsWithoutEpoch) {
                 var _ = take();
             }
         }
         if (nowNanos - windowBeganNanos >= HomeChoice.WINDOW_NANOS) {
             windowBeganNanos = nowNanos;
+            hasCommandsWithoutEpoch = false;
             endWindow(standing, received.sumThenReset());
         }
     }
 
     private void noteHome(NodeId home, long nowNanos) {
         if (knownHome != null && !home.equals(knownHome)) {
-            LOG.info("Node {} is now the home, which runs the commands.", home);
+            LOG.info("Node {} is now preferred as the home.", home);
             choice.moved(nowNanos);
         }
         knownHome = home;
@@ -277,7 +305,7 @@ public final class LocalHome implements CommandHome, HomeReports {
                 }));
     }
 
-    /** Tries once to make this node the home. The answer is whether the cluster has agreed on that. */
+    /** Tries once to make this node the preferred home. The answer is whether the cluster has agreed on that. */
     public CompletionStage<Boolean> take() {
         Standing standing = standing();
         if (standing == null || isTaking || !mayTake(standing)) {

@@ -311,9 +311,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
 
     /** Runs commands on ordinary keys. */
     public CompletionStage<Result<List<Result<Executed>>>> run(RunCommands operation) {
-        if (operation.holder() == 0) {
-            home.count(operation.requests().size());
-        }
+        home.count(operation);
         return router.run(operation);
     }
 

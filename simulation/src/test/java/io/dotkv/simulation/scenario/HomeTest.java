@@ -192,8 +192,10 @@ class HomeTest {
         assertThat(run("n2", 0, "incr")).isEqualTo(Reply.of(areIgnored ? 1 : 2));
     }
 
-    @Test
-    void aProgramEndsAtTheOldHomeBeforeAnyCommandRunsAtTheNewOne() {
+    @ParameterizedTest
+    @EnumSource(names = {"QUORUM", "ONE"})
+    void aProgramEndsAtTheOldHomeBeforeAnyCommandRunsAtTheNewOne(Consistency asked) {
+        level = asked;
         start(SimulatedCluster.Setup.of(3));
         assertThat(run("n3", HOLDER, "get")).isEqualTo(Reply.NIL);
         CompletionStage<Boolean> moved = c.node("n2").replication().home().take();
@@ -209,7 +211,37 @@ class HomeTest {
     }
 
     @Test
-    void aLongProgramKeepsTheHomeWhereItIsAndCommandsGoOn() {
+    void theLayoutPrefersAnotherHomeAtOnceAndTheEpochFollowsAfterTheProgram() {
+        start(SimulatedCluster.Setup.of(3));
+        run("n1", HOLDER, "ACQUIRE");
+
+        assertThat(c.await(c.node("n2").replication().home().take())).isTrue();
+        assertThat(homes()).containsOnly("n1");
+
+        run("n1", HOLDER, "RELEASE");
+        load(10, 0, 0, 1);
+        assertThat(homes()).containsOnly("n2");
+    }
+
+    @Test
+    void nodesWithoutCommandsNameTheHomeInForceAndATakeoverLeavesTheLayoutAlone() {
+        start(SimulatedCluster.Setup.of(3));
+        c.node("n1").kill();
+        load(6, 0, 1, 0);
+        c.pass(3 * SECOND);
+        c.node("n1").start();
+        c.pass(15 * SECOND);
+
+        assertThat(homes()).containsOnly("n2");
+        assertThat(c.node("n3").agreed().layout().homes()).isEmpty();
+
+        load(3, 0, 1, 0);
+        assertThat(homes()).containsOnly("n1");
+    }
+
+    @Test
+    void atOneALongProgramKeepsTheHomeWhereItIsAndCommandsGoOn() {
+        level = Consistency.ONE;
         start(SimulatedCluster.Setup.of(3));
         run("n1", HOLDER, "ACQUIRE");
 
@@ -248,7 +280,8 @@ class HomeTest {
     }
 
     @Test
-    void theNodeThatStandsInForADeadHomeStaysTheHome() {
+    void atOneTheNodeThatStandsInForADeadHomeStaysTheHome() {
+        level = Consistency.ONE;
         start(SimulatedCluster.Setup.of(3));
         c.node("n1").kill();
 
@@ -302,12 +335,15 @@ class HomeTest {
         return reply;
     }
 
+    /** Asks twice, because a node without commands answers from its last look. */
     private List<String> homes() {
+        c.nodes().forEach(this::homeAt);
+        c.pass(250 * MILLI);
         return c.nodes().stream().map(node -> homeAt(node).orElseThrow().name()).toList();
     }
 
-    private static Optional<NodeId> homeAt(ScriptedNode node) {
-        return node.replication().home().current(Consistency.LOCAL_QUORUM);
+    private Optional<NodeId> homeAt(ScriptedNode node) {
+        return node.replication().home().current(level == Consistency.ONE ? level : Consistency.DEFAULT);
     }
 
     private Reply run(String node, long holder, String line) {

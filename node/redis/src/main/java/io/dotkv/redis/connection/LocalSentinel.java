@@ -196,7 +196,7 @@ public final class LocalSentinel {
 
     private List<Offer> offers(Optional<HostPort> ofThisNode) {
         List<Offer> offers = new ArrayList<>();
-        for (NodeId member : order.members()) {
+        for (NodeId member : order.from(node.peers().home().get())) {
             boolean isOwn = member.equals(self);
             (isOwn ? ofThisNode : heard.of(member)).ifPresent(address -> offers.add(new Offer(member, address, isOwn)));
         }

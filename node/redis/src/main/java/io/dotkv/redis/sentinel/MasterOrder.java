@@ -7,6 +7,7 @@ import io.dotkv.kernel.NodeId;
 import io.dotkv.replication.api.Consistency;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -15,7 +16,7 @@ import java.util.stream.Stream;
 /**
  * Who can be the master of a region, by the agreed state. All nodes of the region find the same order.
  *
- * @param members those of the region: the home, then the replicas that stand in for it, and then the others
+ * @param members those of the region: the preferred home, then the replicas that stand in for it, and then the others
  * @param needed the members of which this node must reach half to serve commands
  */
 public record MasterOrder(List<NodeId> members, List<NodeId> needed) {
@@ -39,6 +40,13 @@ public record MasterOrder(List<NodeId> members, List<NodeId> needed) {
         List<NodeId> needed =
                 level.isLocalWithRegions() ? order : agreed.layout().named(all);
         return new MasterOrder(order, needsNobody ? List.of() : needed);
+    }
+
+    /** The members, beginning with the home in force. */
+    public List<NodeId> from(Optional<NodeId> home) {
+        return Stream.concat(home.filter(members::contains).stream(), members.stream())
+                .distinct()
+                .toList();
     }
 
     /** Whether fewer than half of the needed members respond. */

@@ -27,23 +27,35 @@ import org.jspecify.annotations.Nullable;
  * called again in time. But once the storage has a newer layout, it keeps refusing these commands, because their
  * senders have missed the move.
  *
+ * <p>Commands in epochs have their own handover. A drain stops them only at a storage that has lately run others too,
+ * because it cannot tell whose latches it waits for.
+ *
  * <p>Any thread.
  */
 final class HomeDrain {
 
     private static final long LEASE_NANOS = TimeUnit.MILLISECONDS.toNanos(600);
 
+    private static final long LATELY_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     private record Drain(long placement, long untilNanos, boolean isDrained) {}
 
     private final Clock clock;
     private final AtomicReference<@Nullable Drain> latest = new AtomicReference<>();
+    private volatile long withoutEpochNanos;
 
     HomeDrain(Clock clock) {
         this.clock = clock;
+        this.withoutEpochNanos = clock.monotonicNanos() - LATELY_NANOS;
     }
 
     /** Whether a call of commands is refused because the home moves. Latches can always be renewed and released. */
     boolean refuses(StorageState state, Requests.Execute request) {
+        if (request.mode().epoch().isNone()
+                && !LatchRequest.keepsOrReleases(request.requests().getFirst())
+                && !endsClaim(request)) {
+            withoutEpochNanos = clock.monotonicNanos();
+        }
         return latest.get() != null
                 && !request.requests().stream().allMatch(LatchRequest::keepsOrReleases)
                 && refuses(state, request.placement(), request.holder(), endsClaim(request));
@@ -59,11 +71,15 @@ final class HomeDrain {
 
     private boolean refuses(StorageState state, long placement, long holder, boolean endsClaim) {
         Drain drain = latest.get();
-        if (drain == null || placement > drain.placement) {
+        if (drain == null || placement > drain.placement || !hasCommandsWithoutEpoch()) {
             return false;
         }
         return state.placement() > drain.placement
                 || (isLeased(drain) && (drain.isDrained || !(endsClaim || hasLatch(state, holder))));
+    }
+
+    private boolean hasCommandsWithoutEpoch() {
+        return clock.monotonicNanos() - withoutEpochNanos < LATELY_NANOS;
     }
 
     private boolean isLeased(Drain drain) {
@@ -82,6 +98,9 @@ final class HomeDrain {
      */
     CompletionStage<Boolean> drain(StorageState state, long placement) {
         lease(placement, false);
+        if (!hasCommandsWithoutEpoch()) {
+            return CompletableFuture.completedFuture(true);
+        }
         return afterAllShards(state).thenCompose(isFlushed -> {
             if (!isFlushed
                     || !state.held().stream()

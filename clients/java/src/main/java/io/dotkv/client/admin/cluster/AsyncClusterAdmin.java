@@ -34,7 +34,10 @@ import io.dotkv.proto.cluster.v1.UpdateMemberResponse;
 import io.dotkv.proto.cluster.v1.WatchRequest;
 import io.dotkv.proto.cluster.v1.WatchResponse;
 import io.dotkv.proto.node.v1.GetActivityRequest;
+import io.dotkv.proto.node.v1.GetHomesRequest;
+import io.dotkv.proto.node.v1.NodeHome;
 import io.dotkv.proto.node.v1.NodeServiceGrpc;
+import io.dotkv.proto.node.v1.RegionHomes;
 import io.dotkv.proto.replication.v1.ConvergeRequest;
 import io.dotkv.proto.replication.v1.GetRegionLagRequest;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
@@ -42,6 +45,7 @@ import io.dotkv.proto.replication.v1.ScrubResponse;
 import io.dotkv.proto.storage.v1.DescribeResponse;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -78,10 +82,26 @@ public final class AsyncClusterAdmin {
 
     /** See {@link ClusterAdmin#homes()}. */
     public CompletionStage<List<String>> homes() {
-        return Stages.map(
+        // Without an answer to this call, as from a node of an older release, the layout's preference counts.
+        CompletableFuture<List<RegionHomes>> inForce = caller.call(
+                        Call.read(NodeServiceGrpc.getGetHomesMethod(), GetHomesRequest.getDefaultInstance()))
+                .handle((answer, failure) -> failure == null ? answer.getRegionsList() : List.of());
+        return Stages.then(
                 caller.call(
                         Call.read(ClusterServiceGrpc.getGetClusterMethod(), GetClusterRequest.getDefaultInstance())),
-                cluster -> List.copyOf(cluster.getHomesList()));
+                cluster -> inForce.thenApply(regions -> cluster.getHomesList().stream()
+                        .map(preferred -> homeInForce(preferred, RegionInfo.decode(cluster), regions))
+                        .sorted()
+                        .toList()));
+    }
+
+    private static String homeInForce(String preferred, RegionInfo info, List<RegionHomes> regions) {
+        return regions.stream()
+                .filter(each -> !info.isOn() || each.getRegion().equals(info.regionOf(preferred)))
+                .flatMap(each -> each.getHomesList().stream())
+                .max(Comparator.comparingInt(NodeHome::getPartitionsCount))
+                .map(NodeHome::getNode)
+                .orElse(preferred);
     }
 
     /** See {@link ClusterAdmin#regions()}. */

@@ -1,7 +1,6 @@
 package io.dotkv.client.admin.cluster;
 
 import io.dotkv.client.call.Endpoint;
-import io.dotkv.client.call.RefusedException;
 import io.dotkv.client.internal.Blocking;
 import java.time.Duration;
 import java.util.List;
@@ -43,7 +42,8 @@ public final class ClusterAdmin {
 
     /**
      * The members that run the Redis commands of their regions, in order of name, as the first node that answers sees
-     * them. A region with more nodes than replicas has no such home.
+     * them. A region with more nodes than replicas has no such home. While no command has chosen a home, the list has
+     * the member that the layout prefers.
      */
     public List<String> homes() {
         return Blocking.await(async.homes());
