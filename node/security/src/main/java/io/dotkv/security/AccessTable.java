@@ -173,6 +173,7 @@ final class AccessTable {
                 StorageServiceGrpc.getChooseVictimsMethod(),
                 StorageServiceGrpc.getExchangeMethod(),
                 StorageServiceGrpc.getPaxosMethod(),
+                StorageServiceGrpc.getCallHomeMethod(),
                 StorageServiceGrpc.getTakeDueGroupsMethod(),
                 StorageServiceGrpc.getGetChangesMethod());
     }

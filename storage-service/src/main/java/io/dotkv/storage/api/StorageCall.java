@@ -32,6 +32,12 @@ public sealed interface StorageCall<R>
         return (CompletionStage<Outcome<T>>) (CompletionStage<?>) answer;
     }
 
+    /** Casts an answer that is already there, as {@link #answeredBy} does. */
+    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
+    default <T> T answeredWith(R answer) {
+        return (T) answer;
+    }
+
     /** A call with a deadline of its own. */
     sealed interface Timed<R> extends StorageCall<R>
             permits Requests.Read,

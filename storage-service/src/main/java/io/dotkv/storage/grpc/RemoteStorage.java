@@ -1,10 +1,8 @@
 package io.dotkv.storage.grpc;
 
 import com.google.protobuf.Message;
-import io.dotkv.kernel.Key;
 import io.dotkv.proto.storage.v1.AbsorbRequest;
 import io.dotkv.proto.storage.v1.DescribeRequest;
-import io.dotkv.proto.storage.v1.ExecuteRequest;
 import io.dotkv.proto.storage.v1.FenceHintsResponse;
 import io.dotkv.proto.storage.v1.FindWriteResponse;
 import io.dotkv.proto.storage.v1.GetDamagedRequest;
@@ -97,7 +95,8 @@ public final class RemoteStorage implements Storage {
             case Requests.Execute it ->
                 it.answeredBy(links.sendCommands(it.requests(), PendingCall.execute(it))
                         .answer());
-            case HomeCall<R> it -> callHome(it);
+            case HomeCall<R> it ->
+                links.send(HomeCallCodec.keyOf(it), PendingCall.home(it)).answer();
             case Requests.Assume it ->
                 changing(
                         it,
@@ -177,17 +176,6 @@ public final class RemoteStorage implements Storage {
                         DescribeRequest.getDefaultInstance(),
                         StorageAnswerCodec::decode);
         };
-    }
-
-    private <R> CompletionStage<Outcome<R>> callHome(HomeCall<R> call) {
-        return HomeCallCodec.send(call, new HomeCallCodec.Transport() {
-            @Override
-            public <T> CompletionStage<Outcome<T>> send(
-                    Key key, ExecuteRequest request, HomeCallCodec.Answer<T> answer) {
-                return links.send(key, PendingCall.home(request, answer, call.deadlineNanos()))
-                        .answer();
-            }
-        });
     }
 
     @Override

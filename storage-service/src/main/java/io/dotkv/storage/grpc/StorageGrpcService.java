@@ -29,6 +29,7 @@ import io.dotkv.storage.grpc.codec.CacheCodec;
 import io.dotkv.storage.grpc.codec.DamageCodec;
 import io.dotkv.storage.grpc.codec.FeedCodec;
 import io.dotkv.storage.grpc.codec.HintCodec;
+import io.dotkv.storage.grpc.codec.HomeCallCodec;
 import io.dotkv.storage.grpc.codec.IsolationCodec;
 import io.dotkv.storage.grpc.codec.PaxosCodec;
 import io.dotkv.storage.grpc.codec.ProcessInfo;
@@ -91,6 +92,11 @@ public final class StorageGrpcService implements BindableService {
                 .addMethod(StorageServiceGrpc.getExchangeMethod(), ServerCalls.asyncBidiStreamingCall(this::exchange))
                 .addMethod(StorageServiceGrpc.getPullMethod(), ServerCalls.asyncServerStreamingCall(this::pull))
                 .addMethod(mutate())
+                .addMethod(Answering.of(
+                        StorageServiceGrpc.getCallHomeMethod(),
+                        request -> HomeCallCodec.decode(request, deadline(request.getTimeoutMicros()))
+                                .runAt(storage),
+                        (_, response) -> response.build()))
                 .addMethod(rpc(
                         StorageServiceGrpc.getReadMethod(),
                         request -> StorageRequestCodec.decode(request, deadline(request.getTimeoutMicros())),

@@ -20,6 +20,8 @@ import io.dotkv.kernel.encoding.Encoding;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.proto.storage.v1.ExecuteRequest;
 import io.dotkv.proto.storage.v1.ExecuteResponse;
+import io.dotkv.proto.storage.v1.Latch;
+import io.dotkv.proto.storage.v1.LatchAction;
 import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Requests.Execute.Durability;
@@ -30,11 +32,9 @@ import io.dotkv.wire.ReplyCodec;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Converts calls of commands and their executions to messages and back. A call can also carry a {@link LatchRequest}.
- * On the wire, that has the form of a command whose verb begins with a period, such as {@code .hold}.
- */
+/** Converts calls of commands, which can also have requests on latches, and their executions to messages and back. */
 public final class CommandCodec {
+    private static final EnumCodec<Action, LatchAction> ACTIONS = new EnumCodec<>(Action.class, LatchAction.class);
 
     private CommandCodec() {}
 
@@ -87,36 +87,29 @@ public final class CommandCodec {
         return switch (request) {
             case Command command -> message(command.verb().name(), command.key(), command.arguments());
             case LatchRequest latch ->
-                message(
-                        verbOf(latch.action()),
-                        latch.key(),
-                        latch.note().isEmpty() ? List.of() : List.of(latch.note()));
+                io.dotkv.proto.storage.v1.Command.newBuilder()
+                        .setKey(AlgebraCodec.encode(latch.key().bytes()))
+                        .setLatch(Latch.newBuilder()
+                                .setAction(ACTIONS.encode(latch.action()))
+                                .setNote(AlgebraCodec.encode(latch.note())))
+                        .build();
         };
     }
 
-    static io.dotkv.proto.storage.v1.Command message(String verb, Key key, List<Bytes> arguments) {
+    public static io.dotkv.proto.storage.v1.Command message(String verb, Key key, List<Bytes> arguments) {
         var message =
                 io.dotkv.proto.storage.v1.Command.newBuilder().setVerb(verb).setKey(AlgebraCodec.encode(key.bytes()));
         arguments.forEach(argument -> message.addArguments(AlgebraCodec.encode(argument)));
         return message.build();
     }
 
-    private static String verbOf(Action action) {
-        return switch (action) {
-            case ACQUIRE -> ".hold";
-            case TRY_ACQUIRE -> ".tryhold";
-            case RENEW -> ".renew";
-            case RELEASE -> ".release";
-        };
-    }
-
-    static Bytes encode(Dot event) {
+    public static Bytes encode(Dot event) {
         ByteWriter dot = new ByteWriter(16);
         Encoding.writeDot(dot, event);
         return Bytes.wrap(dot.toByteArray());
     }
 
-    static Dot decodeDot(Bytes word) throws MalformedException {
+    public static Dot decodeDot(Bytes word) throws MalformedException {
         return Encoding.readDot(new ByteReader(word.array()));
     }
 
@@ -125,19 +118,19 @@ public final class CommandCodec {
         if (!ElementRows.mayOwn(key)) {
             throw new MalformedException("a command with a key that commands cannot have");
         }
-        List<Bytes> arguments = AlgebraCodec.decodeAll(command.getArgumentsList(), AlgebraCodec::decode);
+        if (command.hasLatch()) {
+            Bytes note = AlgebraCodec.decode(command.getLatch().getNote());
+            return new LatchRequest(
+                    ACTIONS.decode(command.getLatch().getAction()),
+                    LatchRequest.Target.KEY,
+                    key,
+                    note.length() > LatchRequest.MAX_NOTE_BYTES ? Bytes.EMPTY : note);
+        }
         Verb verb = Verbs.find(command.getVerb());
-        if (verb != null) {
-            return new Command(verb, key, arguments);
+        if (verb == null) {
+            throw new MalformedException("a command with an unknown verb");
         }
-        Bytes first = arguments.isEmpty() ? Bytes.EMPTY : arguments.getFirst();
-        for (Action action : Action.values()) {
-            if (command.getVerb().equals(verbOf(action))) {
-                Bytes note = first.length() > LatchRequest.MAX_NOTE_BYTES ? Bytes.EMPTY : first;
-                return new LatchRequest(action, LatchRequest.Target.KEY, key, note);
-            }
-        }
-        throw new MalformedException("a command with an unknown verb");
+        return new Command(verb, key, AlgebraCodec.decodeAll(command.getArgumentsList(), AlgebraCodec::decode));
     }
 
     private static List<Bytes> argumentsOf(KeyRequest request) {

@@ -1,42 +1,36 @@
 package io.dotkv.storage.grpc.codec;
 
-import com.google.common.collect.Lists;
-import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.PartitionId;
-import io.dotkv.kernel.encoding.ByteReader;
-import io.dotkv.kernel.encoding.ByteWriter;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.proto.storage.v1.Epoch;
+import io.dotkv.proto.storage.v1.EpochAction;
+import io.dotkv.proto.storage.v1.EpochPromise;
+import io.dotkv.proto.storage.v1.EpochStep;
+import io.dotkv.proto.storage.v1.PollEpochs;
+import io.dotkv.proto.storage.v1.PolledEpochs;
+import io.dotkv.proto.storage.v1.ReplicaStanding;
 import io.dotkv.storage.api.EpochRequest;
 import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.HomeEpoch;
 import io.dotkv.storage.api.HomePromise;
+import io.dotkv.wire.AlgebraCodec;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
-/**
- * Converts epochs, and the calls about them.
- *
- * <pre>
- * poll     8 bytes life, numbers avoided, numbers partitions; for each partition: action, expected and next epoch
- * answer   8 bytes life, numbers avoided, byte stopping;
- *          for each partition: standing, byte leased, resigned epoch, count, epochs
- * numbers  count, and a varint for each
- * </pre>
- *
- * <p>An action or standing is a byte, from 1. The byte 0 stands for an entry that equals the one before it.
- */
-final class EpochCodec {
-
-    private static final int REPEATED = 0;
-    private static final List<EpochRequest.Action> ACTIONS = List.of(EpochRequest.Action.values());
-    private static final List<HomePromise.Standing> STANDINGS = List.of(HomePromise.Standing.values());
+/** Converts epochs and polls. Consecutive partitions with the same request or promise share one message. */
+public final class EpochCodec {
+    private static final EnumCodec<EpochRequest.Action, EpochAction> ACTIONS =
+            new EnumCodec<>(EpochRequest.Action.class, EpochAction.class);
+    private static final EnumCodec<HomePromise.Standing, ReplicaStanding> STANDINGS =
+            new EnumCodec<>(HomePromise.Standing.class, ReplicaStanding.class);
 
     private EpochCodec() {}
 
     /** Sets the field of a message, unless there is no epoch. */
-    static void encode(HomeEpoch epoch, Consumer<Epoch> field) {
+    public static void encode(HomeEpoch epoch, Consumer<Epoch> field) {
         if (!epoch.isNone()) {
             field.accept(Epoch.newBuilder()
                     .setCounter(epoch.counter())
@@ -45,132 +39,106 @@ final class EpochCodec {
         }
     }
 
-    static HomeEpoch decode(Epoch epoch) throws MalformedException {
+    public static HomeEpoch decode(Epoch epoch) throws MalformedException {
         return HomeEpoch.checked(epoch.getCounter(), epoch.getHome());
     }
 
-    static Bytes encode(HomeCall.Poll poll) {
-        ByteWriter writer = new ByteWriter(64);
-        writer.writeLong(poll.life());
-        writeNumbers(writer, poll.avoided());
-        writeNumbers(
-                writer,
-                Lists.transform(poll.requests(), request -> request.partition().number()));
-        EpochRequest before = null;
-        for (EpochRequest request : poll.requests()) {
-            if (before != null && request.equals(repeated(before, request.partition()))) {
-                writer.writeByte(REPEATED);
-            } else {
-                writer.writeByte(1 + ACTIONS.indexOf(request.action()));
-                request.expected().writeTo(writer);
-                request.next().writeTo(writer);
-            }
-            before = request;
+    static PollEpochs encode(HomeCall.Poll poll) {
+        PollEpochs.Builder message =
+                PollEpochs.newBuilder().addAllAvoided(poll.avoided()).setLife(poll.life());
+        for (List<EpochRequest> run : runs(poll.requests(), EpochCodec::areAlike)) {
+            EpochRequest first = run.getFirst();
+            EpochStep.Builder step = message.addStepsBuilder().setAction(ACTIONS.encode(first.action()));
+            encode(first.expected(), step::setExpected);
+            encode(first.next(), step::setNext);
+            run.forEach(request -> step.addPartitions(request.partition().number()));
         }
-        return Bytes.wrap(writer.toByteArray());
+        return message.build();
     }
 
-    private static EpochRequest repeated(EpochRequest request, PartitionId partition) {
-        return new EpochRequest(partition, request.action(), request.expected(), request.next());
+    private static boolean areAlike(EpochRequest one, EpochRequest other) {
+        return one.action() == other.action()
+                && one.expected().equals(other.expected())
+                && one.next().equals(other.next());
     }
 
-    static HomeCall.Poll decodePoll(Bytes word, long placement, long deadlineNanos) throws MalformedException {
-        ByteReader reader = new ByteReader(word.array());
-        long life = reader.readLong();
-        List<Integer> avoided = readNumbers(reader, Integer.MAX_VALUE);
+    private static <T> List<List<T>> runs(List<T> all, BiPredicate<T, T> areAlike) {
+        List<List<T>> runs = new ArrayList<>();
+        int start = 0;
+        for (int end = 1; end <= all.size(); end++) {
+            if (end == all.size() || !areAlike.test(all.get(start), all.get(end))) {
+                runs.add(all.subList(start, end));
+                start = end;
+            }
+        }
+        return runs;
+    }
+
+    static HomeCall.Poll decode(PollEpochs poll, long placement, long deadlineNanos) throws MalformedException {
         List<EpochRequest> requests = new ArrayList<>();
-        for (PartitionId partition : readPartitions(reader)) {
-            int code = reader.readByte();
-            requests.add(
-                    code == REPEATED && !requests.isEmpty()
-                            ? repeated(requests.getLast(), partition)
-                            : new EpochRequest(
-                                    partition,
-                                    constant(ACTIONS, code),
-                                    HomeEpoch.readFrom(reader),
-                                    HomeEpoch.readFrom(reader)));
-        }
-        reader.expectEnd();
-        return new HomeCall.Poll(placement, requests, avoided, life, deadlineNanos);
-    }
-
-    static Bytes encode(HomeCall.PollAnswer answer) {
-        ByteWriter writer = new ByteWriter(64);
-        writer.writeLong(answer.life());
-        writeNumbers(writer, answer.avoided());
-        writer.writeByte(answer.isStopping() ? 1 : 0);
-        HomePromise before = null;
-        for (HomePromise promise : answer.promises()) {
-            if (promise.equals(before)) {
-                writer.writeByte(REPEATED);
-            } else {
-                writer.writeByte(1 + STANDINGS.indexOf(promise.standing()));
-                writer.writeByte(promise.isLeased() ? 1 : 0);
-                promise.resigned().writeTo(writer);
-                writer.writeVarint(promise.epochs().size());
-                promise.epochs().forEach(epoch -> epoch.writeTo(writer));
+        for (EpochStep step : poll.getStepsList()) {
+            if (requests.size() + step.getPartitionsCount() > PartitionId.MAX_PARTITIONS) {
+                throw new MalformedException("a poll names at most " + PartitionId.MAX_PARTITIONS + " partitions");
             }
-            before = promise;
+            EpochRequest.Action action = ACTIONS.decode(step.getAction());
+            HomeEpoch expected = decode(step.getExpected());
+            HomeEpoch next = decode(step.getNext());
+            for (int partition : step.getPartitionsList()) {
+                requests.add(new EpochRequest(StorageRequestCodec.partition(partition), action, expected, next));
+            }
         }
-        return Bytes.wrap(writer.toByteArray());
+        return new HomeCall.Poll(placement, requests, members(poll.getAvoidedList()), poll.getLife(), deadlineNanos);
     }
 
-    static HomeCall.PollAnswer decodeAnswer(Bytes word, HomeCall.Poll poll) throws MalformedException {
-        ByteReader reader = new ByteReader(word.array());
-        long life = reader.readLong();
-        List<Integer> avoided = readNumbers(reader, Integer.MAX_VALUE);
-        boolean isStopping = reader.readByte() != 0;
+    static PolledEpochs encode(HomeCall.PollAnswer answer) {
+        PolledEpochs.Builder message = PolledEpochs.newBuilder()
+                .addAllAvoided(answer.avoided())
+                .setStopping(answer.isStopping())
+                .setLife(answer.life());
+        for (List<HomePromise> run : runs(answer.promises(), HomePromise::equals)) {
+            HomePromise first = run.getFirst();
+            EpochPromise.Builder promise = message.addPromisesBuilder()
+                    .setCount(run.size())
+                    .setStanding(STANDINGS.encode(first.standing()))
+                    .setLeased(first.isLeased());
+            first.epochs()
+                    .forEach(epoch -> promise.addEpochsBuilder()
+                            .setCounter(epoch.counter())
+                            .setHome(epoch.home()));
+            encode(first.resigned(), promise::setResigned);
+        }
+        return message.build();
+    }
+
+    static HomeCall.PollAnswer decode(PolledEpochs answer, HomeCall.Poll poll) throws MalformedException {
+        long count = 0;
+        for (EpochPromise promise : answer.getPromisesList()) {
+            count += StorageRequestCodec.positive("count", promise.getCount());
+        }
+        if (count != poll.requests().size()) {
+            throw new MalformedException(
+                    "it has " + count + " promises for " + poll.requests().size() + " partitions");
+        }
         List<HomePromise> promises = new ArrayList<>(poll.requests().size());
-        while (promises.size() < poll.requests().size()) {
-            int code = reader.readByte();
-            promises.add(
-                    code == REPEATED && !promises.isEmpty()
-                            ? promises.getLast()
-                            : readPromise(constant(STANDINGS, code), reader));
+        for (EpochPromise promise : answer.getPromisesList()) {
+            promises.addAll(Collections.nCopies(promise.getCount(), decode(promise)));
         }
-        reader.expectEnd();
-        return new HomeCall.PollAnswer(promises, avoided, isStopping, life);
+        return new HomeCall.PollAnswer(
+                promises, members(answer.getAvoidedList()), answer.getStopping(), answer.getLife());
     }
 
-    private static HomePromise readPromise(HomePromise.Standing standing, ByteReader reader) throws MalformedException {
-        boolean isLeased = reader.readByte() != 0;
-        HomeEpoch resigned = HomeEpoch.readFrom(reader);
-        List<HomeEpoch> epochs = new ArrayList<>();
-        for (int left = reader.readSize(HomePromise.MAX_EPOCHS); left > 0; left--) {
-            epochs.add(HomeEpoch.readFrom(reader));
+    private static HomePromise decode(EpochPromise promise) throws MalformedException {
+        if (promise.getEpochsCount() > HomePromise.MAX_EPOCHS) {
+            throw new MalformedException("a promise has " + promise.getEpochsCount() + " epochs");
         }
-        return new HomePromise(standing, epochs, resigned, isLeased);
+        return new HomePromise(
+                STANDINGS.decode(promise.getStanding()),
+                AlgebraCodec.decodeAll(promise.getEpochsList(), EpochCodec::decode),
+                decode(promise.getResigned()),
+                promise.getLeased());
     }
 
-    static Bytes encode(List<PartitionId> partitions) {
-        ByteWriter writer = new ByteWriter(64);
-        writeNumbers(writer, Lists.transform(partitions, PartitionId::number));
-        return Bytes.wrap(writer.toByteArray());
-    }
-
-    static List<PartitionId> readPartitions(ByteReader reader) throws MalformedException {
-        return readNumbers(reader, PartitionId.MAX_PARTITIONS - 1).stream()
-                .map(PartitionId::new)
-                .toList();
-    }
-
-    private static void writeNumbers(ByteWriter writer, List<Integer> numbers) {
-        writer.writeVarint(numbers.size());
-        numbers.forEach(writer::writeVarint);
-    }
-
-    private static List<Integer> readNumbers(ByteReader reader, int highest) throws MalformedException {
-        List<Integer> numbers = new ArrayList<>();
-        for (int left = reader.readSize(PartitionId.MAX_PARTITIONS); left > 0; left--) {
-            numbers.add(reader.readSize(highest));
-        }
-        return numbers;
-    }
-
-    private static <T> T constant(List<T> constants, int code) throws MalformedException {
-        if (code < 1 || code > constants.size()) {
-            throw new MalformedException("a poll or its answer has the unknown code " + code);
-        }
-        return constants.get(code - 1);
+    static List<Integer> members(List<Integer> numbers) throws MalformedException {
+        return AlgebraCodec.decodeAll(numbers, number -> StorageRequestCodec.notNegative("a member's number", number));
     }
 }

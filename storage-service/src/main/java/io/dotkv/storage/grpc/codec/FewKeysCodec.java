@@ -1,62 +1,64 @@
 package io.dotkv.storage.grpc.codec;
 
-import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
-import io.dotkv.kernel.encoding.ByteReader;
-import io.dotkv.kernel.encoding.ByteWriter;
 import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.proto.storage.v1.FindFewKeys;
+import io.dotkv.proto.storage.v1.SmallDatabases;
 import io.dotkv.storage.api.FewKeys;
 import io.dotkv.storage.api.HomeCall;
 import io.dotkv.wire.AlgebraCodec;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Converts a {@link HomeCall.FindFewKeys} and its answer to bytes and back. */
+/** Converts a {@link HomeCall.FindFewKeys} and its answer to messages and back. */
 final class FewKeysCodec {
 
     private FewKeysCodec() {}
 
-    static Bytes encode(HomeCall.FindFewKeys call) {
-        ByteWriter writer = new ByteWriter(32);
-        writer.writeVarint(call.isLocal() ? 1 : 0);
-        writer.writeVarint(call.databases().size());
-        call.databases().forEach(writer::writeVarint);
-        return Bytes.wrap(writer.toByteArray()).concat(EpochCodec.encode(call.partitions()));
+    static FindFewKeys encode(HomeCall.FindFewKeys call) {
+        return FindFewKeys.newBuilder()
+                .addAllDatabases(call.databases())
+                .addAllPartitions(StorageRequestCodec.numbers(call.partitions()))
+                .setLocal(call.isLocal())
+                .build();
     }
 
-    static HomeCall.FindFewKeys decodeCall(Bytes bytes, long placement, long deadlineNanos) throws MalformedException {
-        ByteReader reader = new ByteReader(bytes.array());
-        boolean isLocal = reader.readSize(1) == 1;
-        List<Integer> databases = new ArrayList<>();
-        for (int left = reader.readSize(FewKeys.STRICT + 1); left > 0; left--) {
-            databases.add(reader.readSize(FewKeys.STRICT));
+    static HomeCall.FindFewKeys decode(FindFewKeys call, long placement, long deadlineNanos) throws MalformedException {
+        if (call.getDatabasesCount() > FewKeys.STRICT + 1) {
+            throw new MalformedException("there are no " + call.getDatabasesCount() + " databases");
         }
         return new HomeCall.FindFewKeys(
-                placement, databases, EpochCodec.readPartitions(reader), isLocal, deadlineNanos);
+                placement,
+                AlgebraCodec.decodeAll(call.getDatabasesList(), number -> database(number, FewKeys.STRICT)),
+                StorageRequestCodec.partitionList(call.getPartitionsList()),
+                call.getLocal(),
+                deadlineNanos);
     }
 
-    static Bytes encode(FewKeys found) {
-        ByteWriter writer = new ByteWriter(256);
-        found.byDatabase().forEach((database, keys) -> {
-            writer.writeVarint(database);
-            writer.writeVarint(keys.size());
-            keys.forEach(key -> writer.writeBytes(key.bytes()));
+    static SmallDatabases encode(FewKeys found) {
+        SmallDatabases.Builder message = SmallDatabases.newBuilder();
+        found.byDatabase().forEach((number, keys) -> {
+            var database = message.addDatabasesBuilder().setNumber(number);
+            keys.forEach(key -> database.addKeys(AlgebraCodec.encode(key.bytes())));
         });
-        return Bytes.wrap(writer.toByteArray());
+        return message.build();
     }
 
-    static FewKeys decodeAnswer(Bytes bytes) throws MalformedException {
-        ByteReader reader = new ByteReader(bytes.array());
+    static FewKeys decode(SmallDatabases answer) throws MalformedException {
         SortedMap<Integer, List<Key>> found = new TreeMap<>();
-        while (reader.remaining() > 0) {
-            List<Key> keys = new ArrayList<>();
-            found.put(reader.readSize(FewKeys.STRICT), keys);
-            for (int left = reader.readSize(reader.remaining()); left > 0; left--) {
-                keys.add(AlgebraCodec.decodeKey(AlgebraCodec.encode(reader.readBytes())));
-            }
+        for (var each : answer.getDatabasesList()) {
+            found.put(
+                    database(each.getNumber(), FewKeys.STRICT),
+                    AlgebraCodec.decodeAll(each.getKeysList(), AlgebraCodec::decodeKey));
         }
         return new FewKeys(found);
+    }
+
+    static int database(int number, int highest) throws MalformedException {
+        if (number < 0 || number > highest) {
+            throw new MalformedException("there is no database " + Integer.toUnsignedString(number));
+        }
+        return number;
     }
 }

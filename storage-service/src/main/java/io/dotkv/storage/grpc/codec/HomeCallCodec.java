@@ -1,377 +1,158 @@
 package io.dotkv.storage.grpc.codec;
 
-import com.google.common.primitives.Ints;
-import io.dotkv.commands.Argument;
-import io.dotkv.commands.Reply;
-import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
-import io.dotkv.kernel.Row;
-import io.dotkv.kernel.encoding.ByteReader;
-import io.dotkv.kernel.encoding.ByteWriter;
-import io.dotkv.kernel.encoding.Encoding;
 import io.dotkv.kernel.encoding.MalformedException;
-import io.dotkv.proto.storage.v1.ExecuteRequest;
-import io.dotkv.proto.storage.v1.ExecuteResponse;
-import io.dotkv.storage.api.CommittedProgram;
-import io.dotkv.storage.api.Execution;
+import io.dotkv.proto.storage.v1.CallHomeRequest;
+import io.dotkv.proto.storage.v1.CallHomeResponse;
+import io.dotkv.proto.storage.v1.CheckLatches;
+import io.dotkv.proto.storage.v1.DatabaseRemains;
+import io.dotkv.proto.storage.v1.FindRemains;
+import io.dotkv.proto.storage.v1.ListUnreplicated;
+import io.dotkv.proto.storage.v1.PartitionList;
+import io.dotkv.proto.storage.v1.PrepareStop;
+import io.dotkv.proto.storage.v1.ReportLoad;
 import io.dotkv.storage.api.HomeCall;
-import io.dotkv.storage.api.HomeCall.Verdict;
-import io.dotkv.storage.api.KeyDot;
-import io.dotkv.storage.api.Outcome;
-import io.dotkv.storage.api.PackedWrites;
-import io.dotkv.storage.api.ProgramId;
 import io.dotkv.storage.api.Remains;
-import io.dotkv.storage.api.Storage;
-import io.dotkv.wire.AlgebraCodec;
-import io.dotkv.wire.ReplyCodec;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
-import java.util.SequencedMap;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
-/**
- * Converts each {@link HomeCall} and its answer to messages and back. On the wire, such a call is an {@code
- * ExecuteRequest} with one command, whose verb begins with a dot, and its answer is the reply of that command.
- */
+/** Converts each {@link HomeCall} and its answer to messages and back. */
 public final class HomeCallCodec {
-    private static final String COMMIT = ".commit";
-    private static final String REPLICATED = ".replicated";
-    private static final String UNREPLICATED = ".unreplicated";
-    private static final String DECIDE = ".decide";
-    private static final String CONFIRMED = ".confirmed";
-    private static final String AWAIT_CONFIRMED = ".awaitconfirmed";
-    private static final String FETCH_UNCONFIRMED = ".fetchunconfirmed";
-    private static final String CHECK_LATCHES = ".checklatches";
-    private static final String DRAIN = ".drain";
-    private static final String FIND_REMAINS = ".findremains";
-    private static final String FIND_FEW_KEYS = ".findfewkeys";
-    private static final String POLL = ".poll";
-    private static final String PREPARE_STOP = ".preparestop";
-    private static final String REPORT_LOAD = ".reportload";
-    private static final Bytes HOLD_BACK = Bytes.utf8("hold");
-
-    /** A command on the wire needs a key. This key stands in for the calls that concern no key. */
+    private static final EnumCodec<Remains, DatabaseRemains> REMAINS =
+            new EnumCodec<>(Remains.class, DatabaseRemains.class);
     private static final Key NO_KEY = Key.of("home");
 
     private HomeCallCodec() {}
 
-    /**
-     * Sends a request to the storage, and converts the response with {@code answer}. A client may have several streams
-     * to one storage, and the partition of the key decides which of them is used.
-     */
-    public interface Transport {
-        <T> CompletionStage<Outcome<T>> send(Key key, ExecuteRequest request, Answer<T> answer);
-    }
-
-    public interface Answer<T> {
-        T decode(Reply reply, long fence) throws MalformedException;
-
-        default T decode(ExecuteResponse response) throws MalformedException {
-            if (response.getExecutionsCount() != 1) {
-                throw new MalformedException("it has " + response.getExecutionsCount() + " executions");
-            }
-            var execution = response.getExecutions(0);
-            return decode(ReplyCodec.decode(execution.getReply()), execution.getFence());
-        }
-    }
-
-    /** Encodes and sends a call, at the client. The transport adds the timeout. */
-    public static <R> CompletionStage<Outcome<R>> send(HomeCall<R> call, Transport transport) {
+    /** The key whose stream carries a call. All calls that concern no key share one stream. */
+    public static Key keyOf(HomeCall<?> call) {
         return switch (call) {
-            case HomeCall.Commit it -> {
-                Key key = it.program().key();
-                Bytes event = CommandCodec.encode(it.program().event());
-                ExecuteRequest.Builder commit = request(
-                        it, COMMIT, key, event, Argument.of(it.writes()), it.holdsBack() ? HOLD_BACK : Bytes.EMPTY);
-                EpochCodec.encode(it.epoch(), commit::setEpoch);
-                yield it.answeredBy(transport.send(
-                        key,
-                        commit.setHolder(it.holder()).build(),
-                        (reply, fence) ->
-                                reply.equals(Reply.OK) ? new Verdict.Committed(fence) : new Verdict.Undone()));
-            }
-            case HomeCall.Replicated it -> {
-                Key key = it.program().key();
-                Bytes event = CommandCodec.encode(it.program().event());
-                yield it.answeredBy(
-                        transport.send(key, request(it, REPLICATED, key, event).build(), (_, _) -> true));
-            }
-            case HomeCall.Decide it ->
-                ask(
-                        it,
-                        transport,
-                        DECIDE,
-                        it.program().key(),
-                        CommandCodec.encode(it.program().event()),
-                        Bytes.utf8(it.decision().name()),
-                        encode(it.theirs()));
-            case HomeCall.Confirmed it ->
-                ask(
-                        it,
-                        transport,
-                        CONFIRMED,
-                        it.writes().getFirst().key(),
-                        encode(it.writes()),
-                        flag(it.withEarlier()));
-            case HomeCall.AwaitConfirmed it ->
-                ask(it, transport, AWAIT_CONFIRMED, it.writes().getFirst().key(), encode(it.writes()));
-            case HomeCall.FetchUnconfirmed it ->
-                it.answeredBy(transport.send(
-                        it.write().key(),
-                        request(
-                                        it,
-                                        FETCH_UNCONFIRMED,
-                                        it.write().key(),
-                                        CommandCodec.encode(it.write().dot()))
-                                .build(),
-                        (reply, _) -> reply instanceof Reply.Bulk(Bytes packed)
-                                ? Optional.of(PackedWrites.decode(packed))
-                                : Optional.empty()));
-            case HomeCall.CheckLatches it -> {
-                ExecuteRequest.Builder check = request(it, CHECK_LATCHES, NO_KEY, EpochCodec.encode(it.partitions()));
-                EpochCodec.encode(it.epoch(), check::setEpoch);
-                yield it.answeredBy(transport.send(NO_KEY, check.build(), (reply, _) -> numberIn(reply)));
-            }
-            case HomeCall.ListUnreplicated it ->
-                it.answeredBy(transport.send(
-                        NO_KEY, request(it, UNREPLICATED, NO_KEY).build(), (reply, _) -> programsIn(reply)));
-            case HomeCall.Poll it ->
-                it.answeredBy(transport.send(
-                        NO_KEY,
-                        request(it, POLL, NO_KEY, EpochCodec.encode(it)).build(),
-                        (reply, _) -> EpochCodec.decodeAnswer(bytesIn(reply), it)));
-            case HomeCall.FindRemains it ->
-                it.answeredBy(transport.send(
-                        NO_KEY,
-                        request(it, FIND_REMAINS, NO_KEY, Argument.of(it.database()))
-                                .build(),
-                        (reply, _) -> remainsIn(reply)));
-            case HomeCall.FindFewKeys it ->
-                it.answeredBy(transport.send(
-                        NO_KEY,
-                        request(it, FIND_FEW_KEYS, NO_KEY, FewKeysCodec.encode(it))
-                                .build(),
-                        (reply, _) -> FewKeysCodec.decodeAnswer(bytesIn(reply))));
-            case HomeCall.PrepareStop it ->
-                it.answeredBy(transport.send(
-                        NO_KEY,
-                        request(it, PREPARE_STOP, NO_KEY).build(),
-                        (reply, _) -> EpochCodec.readPartitions(
-                                new ByteReader(bytesIn(reply).array()))));
-            case HomeCall.Drain it -> ask(it, transport, DRAIN, NO_KEY);
-            case HomeCall.ReportLoad it ->
-                it.answeredBy(transport.send(
-                        NO_KEY,
-                        request(it, REPORT_LOAD, NO_KEY, Argument.of(it.member()), Argument.of(it.commands()))
-                                .build(),
-                        (reply, _) -> numberIn(reply)));
+            case HomeCall.Commit it -> it.program().key();
+            case HomeCall.Replicated it -> it.program().key();
+            case HomeCall.Decide it -> it.program().key();
+            case HomeCall.Confirmed it -> it.writes().getFirst().key();
+            case HomeCall.AwaitConfirmed it -> it.writes().getFirst().key();
+            case HomeCall.FetchUnconfirmed it -> it.write().key();
+            case HomeCall.Poll _,
+                    HomeCall.PrepareStop _,
+                    HomeCall.ReportLoad _,
+                    HomeCall.CheckLatches _,
+                    HomeCall.ListUnreplicated _,
+                    HomeCall.FindRemains _,
+                    HomeCall.FindFewKeys _,
+                    HomeCall.Drain _ -> NO_KEY;
         };
     }
 
-    private static <R> CompletionStage<Outcome<R>> ask(
-            HomeCall<Boolean> call, Transport transport, String verb, Key key, Bytes... words) {
-        return call.answeredBy(
-                transport.send(key, request(call, verb, key, words).build(), (reply, _) -> numberIn(reply) == 1));
-    }
-
-    private static Bytes flag(boolean isSet) {
-        return Argument.of(isSet ? 1 : 0);
-    }
-
-    private static Bytes encode(List<KeyDot> writes) {
-        ByteWriter writer = new ByteWriter(32 * writes.size());
-        for (KeyDot write : writes) {
-            writer.writeBytes(write.key().bytes());
-            Encoding.writeDot(writer, write.dot());
-        }
-        return Bytes.wrap(writer.toByteArray());
-    }
-
-    private static Bytes encode(SequencedMap<Key, Row> rows) {
-        ByteWriter writer = new ByteWriter(256);
-        CommittedProgram.writeRows(writer, rows);
-        return Bytes.wrap(writer.toByteArray());
-    }
-
-    private static HomeCall.Decision decisionIn(Bytes word) throws MalformedException {
-        return Stream.of(HomeCall.Decision.values())
-                .filter(each -> word.equals(Bytes.utf8(each.name())))
-                .findFirst()
-                .orElseThrow(() -> new MalformedException("there is no such decision on a program"));
-    }
-
-    private static List<KeyDot> writesIn(Bytes word) throws MalformedException {
-        ByteReader reader = new ByteReader(word.array());
-        List<KeyDot> writes = new ArrayList<>();
-        while (reader.remaining() > 0) {
-            writes.add(new KeyDot(
-                    AlgebraCodec.decodeKey(AlgebraCodec.encode(reader.readBytes())), Encoding.readDot(reader)));
-        }
-        return writes;
-    }
-
-    private static ExecuteRequest.Builder request(HomeCall<?> call, String verb, Key key, Bytes... words) {
-        return ExecuteRequest.newBuilder()
+    public static CallHomeRequest.Builder encode(HomeCall<?> call, long nowNanos) {
+        CallHomeRequest.Builder request = CallHomeRequest.newBuilder()
                 .setPlacement(call.placement())
-                .addCommands(CommandCodec.message(verb, key, List.of(words)));
-    }
-
-    private static long numberIn(Reply reply) throws MalformedException {
-        if (reply instanceof Reply.Int(long number)) {
-            return number;
-        }
-        throw new MalformedException("the reply is no number");
-    }
-
-    private static List<CommittedProgram> programsIn(Reply reply) throws MalformedException {
-        if (!(reply instanceof Reply.Items listed)) {
-            throw new MalformedException("the reply is no list");
-        }
-        return AlgebraCodec.decodeAll(listed.items(), each -> CommittedProgram.decode(bytesIn(each)));
-    }
-
-    private static Bytes bytesIn(Reply reply) {
-        return reply instanceof Reply.Bulk(Bytes bytes) ? bytes : Bytes.EMPTY;
-    }
-
-    /** Decodes the call in a request and gives it to a storage, at the server. Null if it is no {@link HomeCall}. */
-    public static @Nullable CompletionStage<Outcome<Execution>> serve(
-            ExecuteRequest request, long deadlineNanos, Storage storage) throws MalformedException {
-        if (request.getCommandsCount() != 1) {
-            return null;
-        }
-        var command = request.getCommands(0);
-        long placement = StorageRequestCodec.placement(request.getPlacement());
-        return switch (command.getVerb()) {
-            case COMMIT ->
-                answer(
-                        storage.call(new HomeCall.Commit(
-                                placement,
-                                request.getHolder(),
-                                programIn(command),
-                                Ints.saturatedCast(number(command, 1)),
-                                word(command, 2).equals(HOLD_BACK),
-                                EpochCodec.decode(request.getEpoch()),
-                                deadlineNanos)),
-                        verdict -> verdict instanceof Verdict.Committed(long fence)
-                                ? Execution.unchanged(Reply.OK).durable(fence)
-                                : Execution.unchanged(Reply.NIL));
-            case REPLICATED ->
-                reply(
-                        storage.call(new HomeCall.Replicated(placement, programIn(command), deadlineNanos)),
-                        _ -> Reply.OK);
-            case DECIDE ->
-                reply(
-                        storage.call(new HomeCall.Decide(
-                                placement,
-                                programIn(command),
-                                decisionIn(word(command, 1)),
-                                CommittedProgram.readRows(
-                                        new ByteReader(word(command, 2).array())),
-                                deadlineNanos)),
-                        Reply::of);
-            case CONFIRMED ->
-                reply(
-                        storage.call(new HomeCall.Confirmed(
-                                placement, writesIn(word(command, 0)), number(command, 1) == 1, deadlineNanos)),
-                        Reply::of);
-            case AWAIT_CONFIRMED ->
-                reply(
-                        storage.call(new HomeCall.AwaitConfirmed(placement, writesIn(word(command, 0)), deadlineNanos)),
-                        Reply::of);
-            case FETCH_UNCONFIRMED ->
-                reply(
-                        storage.call(new HomeCall.FetchUnconfirmed(
-                                placement,
-                                new KeyDot(
-                                        AlgebraCodec.decodeKey(command.getKey()),
-                                        CommandCodec.decodeDot(word(command, 0))),
-                                deadlineNanos)),
-                        writes -> writes.isPresent() ? Reply.of(writes.get().encode()) : Reply.NIL);
-            case CHECK_LATCHES ->
-                reply(
-                        storage.call(new HomeCall.CheckLatches(
-                                placement,
-                                EpochCodec.readPartitions(
-                                        new ByteReader(word(command, 0).array())),
-                                EpochCodec.decode(request.getEpoch()),
-                                deadlineNanos)),
-                        Reply::of);
-            case UNREPLICATED ->
-                reply(
-                        storage.call(new HomeCall.ListUnreplicated(placement, deadlineNanos)),
-                        programs -> Reply.array(programs.stream()
-                                .map(program -> Reply.of(program.encode()))
-                                .toList()));
-            case POLL ->
-                reply(
-                        storage.call(EpochCodec.decodePoll(word(command, 0), placement, deadlineNanos)),
-                        answer -> Reply.of(EpochCodec.encode(answer)));
-            case FIND_REMAINS ->
-                reply(
-                        storage.call(new HomeCall.FindRemains(placement, databaseIn(command), deadlineNanos)),
-                        remains -> Reply.of(Bytes.utf8(remains.name())));
-            case FIND_FEW_KEYS ->
-                reply(
-                        storage.call(FewKeysCodec.decodeCall(word(command, 0), placement, deadlineNanos)),
-                        found -> Reply.of(FewKeysCodec.encode(found)));
-            case PREPARE_STOP ->
-                reply(
-                        storage.call(new HomeCall.PrepareStop(placement, deadlineNanos)),
-                        partitions -> Reply.of(EpochCodec.encode(partitions)));
-            case DRAIN -> reply(storage.call(new HomeCall.Drain(placement, deadlineNanos)), Reply::of);
-            case REPORT_LOAD ->
-                reply(
-                        storage.call(new HomeCall.ReportLoad(
-                                placement, number(command, 0), number(command, 1), deadlineNanos)),
-                        Reply::of);
-            default -> null;
+                .setTimeoutMicros(TimeLimits.microsLeft(call.deadlineNanos(), nowNanos));
+        return switch (call) {
+            case HomeCall.Poll it -> request.setPoll(EpochCodec.encode(it));
+            case HomeCall.PrepareStop _ -> request.setPrepareStop(PrepareStop.getDefaultInstance());
+            case HomeCall.ReportLoad it ->
+                request.setReportLoad(
+                        ReportLoad.newBuilder().setMember(it.member()).setCommands(it.commands()));
+            case HomeCall.CheckLatches it -> {
+                var check = CheckLatches.newBuilder().addAllPartitions(StorageRequestCodec.numbers(it.partitions()));
+                EpochCodec.encode(it.epoch(), check::setEpoch);
+                yield request.setCheckLatches(check);
+            }
+            case HomeCall.Commit it -> request.setCommit(CommitCodec.encode(it));
+            case HomeCall.Replicated it -> request.setReplicated(CommitCodec.encode(it.program()));
+            case HomeCall.ListUnreplicated _ -> request.setListUnreplicated(ListUnreplicated.getDefaultInstance());
+            case HomeCall.Decide it -> request.setDecide(CommitCodec.encode(it));
+            case HomeCall.FindRemains it ->
+                request.setFindRemains(FindRemains.newBuilder().setDatabase(it.database()));
+            case HomeCall.FindFewKeys it -> request.setFindFewKeys(FewKeysCodec.encode(it));
+            case HomeCall.Confirmed _, HomeCall.AwaitConfirmed _, HomeCall.FetchUnconfirmed _, HomeCall.Drain _ ->
+                throw new IllegalArgumentException("only a verb carries " + call);
         };
     }
 
-    private static <T> CompletionStage<Outcome<Execution>> reply(
-            CompletionStage<Outcome<T>> call, Function<T, Reply> encode) {
-        return answer(call, encode.andThen(Execution::unchanged));
+    public static ReceivedCall<?, CallHomeResponse.Builder> decode(CallHomeRequest request, long deadlineNanos)
+            throws MalformedException {
+        long placement = StorageRequestCodec.placement(request.getPlacement());
+        CallHomeResponse.Builder response = CallHomeResponse.newBuilder();
+        return switch (request.getCallCase()) {
+            case POLL ->
+                new ReceivedCall<>(
+                        EpochCodec.decode(request.getPoll(), placement, deadlineNanos),
+                        answer -> response.setPolled(EpochCodec.encode(answer)));
+            case PREPARE_STOP ->
+                new ReceivedCall<>(
+                        new HomeCall.PrepareStop(placement, deadlineNanos),
+                        partitions -> response.setHomeOf(
+                                PartitionList.newBuilder().addAllPartitions(StorageRequestCodec.numbers(partitions))));
+            case REPORT_LOAD ->
+                new ReceivedCall<>(
+                        new HomeCall.ReportLoad(
+                                placement,
+                                request.getReportLoad().getMember(),
+                                request.getReportLoad().getCommands(),
+                                deadlineNanos),
+                        response::setHighestLoad);
+            case CHECK_LATCHES ->
+                new ReceivedCall<>(
+                        new HomeCall.CheckLatches(
+                                placement,
+                                StorageRequestCodec.partitionList(
+                                        request.getCheckLatches().getPartitionsList()),
+                                EpochCodec.decode(request.getCheckLatches().getEpoch()),
+                                deadlineNanos),
+                        response::setLatchesKeptNanos);
+            case COMMIT ->
+                new ReceivedCall<>(
+                        CommitCodec.decode(request.getCommit(), placement, deadlineNanos),
+                        verdict -> response.setVerdict(CommitCodec.encode(verdict)));
+            case REPLICATED ->
+                new ReceivedCall<>(
+                        new HomeCall.Replicated(placement, CommitCodec.decode(request.getReplicated()), deadlineNanos),
+                        response::setNoted);
+            case LIST_UNREPLICATED ->
+                new ReceivedCall<>(
+                        new HomeCall.ListUnreplicated(placement, deadlineNanos),
+                        programs -> response.setUnreplicated(CommitCodec.encode(programs)));
+            case DECIDE ->
+                new ReceivedCall<>(
+                        CommitCodec.decode(request.getDecide(), placement, deadlineNanos), response::setIsFinal);
+            case FIND_REMAINS ->
+                new ReceivedCall<>(
+                        new HomeCall.FindRemains(
+                                placement,
+                                FewKeysCodec.database(request.getFindRemains().getDatabase(), DatabaseKeys.COUNT - 1),
+                                deadlineNanos),
+                        remains -> response.setRemains(REMAINS.encode(remains)));
+            case FIND_FEW_KEYS ->
+                new ReceivedCall<>(
+                        FewKeysCodec.decode(request.getFindFewKeys(), placement, deadlineNanos),
+                        found -> response.setFewKeys(FewKeysCodec.encode(found)));
+            case CALL_NOT_SET -> throw new MalformedException("the request has no call that this version knows");
+        };
     }
 
-    private static <T> CompletionStage<Outcome<Execution>> answer(
-            CompletionStage<Outcome<T>> call, Function<T, Execution> encode) {
-        return call.thenApply(outcome -> outcome.map(encode));
-    }
-
-    private static ProgramId programIn(io.dotkv.proto.storage.v1.Command command) throws MalformedException {
-        return new ProgramId(AlgebraCodec.decodeKey(command.getKey()), CommandCodec.decodeDot(word(command, 0)));
-    }
-
-    private static long number(io.dotkv.proto.storage.v1.Command command, int index) throws MalformedException {
-        return Argument.asInteger(word(command, index))
-                .orElseThrow(() -> new MalformedException("an argument of " + command.getVerb() + " is no number"));
-    }
-
-    private static Bytes word(io.dotkv.proto.storage.v1.Command command, int index) throws MalformedException {
-        if (index >= command.getArgumentsCount()) {
-            throw new MalformedException(command.getVerb() + " has too few arguments");
-        }
-        return AlgebraCodec.decode(command.getArguments(index));
-    }
-
-    private static int databaseIn(io.dotkv.proto.storage.v1.Command command) throws MalformedException {
-        long database = number(command, 0);
-        if (database < 0 || database >= DatabaseKeys.COUNT) {
-            throw new MalformedException("there is no database " + database);
-        }
-        return (int) database;
-    }
-
-    private static Remains remainsIn(Reply reply) throws MalformedException {
-        return Stream.of(Remains.values())
-                .filter(each -> bytesIn(reply).equals(Bytes.utf8(each.name())))
-                .findFirst()
-                .orElseThrow(() -> new MalformedException("the reply names no remains of a database"));
+    public static <R> R decode(CallHomeResponse response, HomeCall<R> call) throws MalformedException {
+        return switch (call) {
+            case HomeCall.Poll it
+            when response.hasPolled() -> it.answeredWith(EpochCodec.decode(response.getPolled(), it));
+            case HomeCall.PrepareStop it
+            when response.hasHomeOf() ->
+                it.answeredWith(
+                        StorageRequestCodec.partitionList(response.getHomeOf().getPartitionsList()));
+            case HomeCall.ReportLoad it when response.hasHighestLoad() -> it.answeredWith(response.getHighestLoad());
+            case HomeCall.CheckLatches it
+            when response.hasLatchesKeptNanos() -> it.answeredWith(response.getLatchesKeptNanos());
+            case HomeCall.Commit it
+            when response.hasVerdict() -> it.answeredWith(CommitCodec.decode(response.getVerdict()));
+            case HomeCall.Replicated it when response.hasNoted() -> it.answeredWith(response.getNoted());
+            case HomeCall.ListUnreplicated it
+            when response.hasUnreplicated() -> it.answeredWith(CommitCodec.decode(response.getUnreplicated()));
+            case HomeCall.Decide it when response.hasIsFinal() -> it.answeredWith(response.getIsFinal());
+            case HomeCall.FindRemains it
+            when response.hasRemains() -> it.answeredWith(REMAINS.decode(response.getRemains()));
+            case HomeCall.FindFewKeys it
+            when response.hasFewKeys() -> it.answeredWith(FewKeysCodec.decode(response.getFewKeys()));
+            case HomeCall<R> _ -> throw new MalformedException("it is of the wrong kind, " + response.getResultCase());
+        };
     }
 }

@@ -328,6 +328,13 @@ public final class StorageRequestCodec {
         return partitions;
     }
 
+    static List<PartitionId> partitionList(List<Integer> numbers) throws MalformedException {
+        if (numbers.size() > PartitionId.MAX_PARTITIONS) {
+            throw new MalformedException("there are no " + numbers.size() + " partitions");
+        }
+        return AlgebraCodec.decodeAll(numbers, StorageRequestCodec::partition);
+    }
+
     static PartitionId partition(int number) throws MalformedException {
         try {
             return new PartitionId(number);

@@ -19,6 +19,8 @@ import io.dotkv.storage.grpc.packed.HeldValues;
 import io.dotkv.storage.grpc.packed.PackedCall;
 import io.dotkv.storage.grpc.packed.PackedCodec;
 import io.dotkv.storage.grpc.packed.PackedRecord;
+import io.dotkv.storage.grpc.verbs.HomeVerbs;
+import io.dotkv.storage.grpc.verbs.LatchVerbs;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -110,6 +112,17 @@ final class CallDispatcher {
                                 answer);
                     }
                 }
+                case HOME -> {
+                    if (lateNanos > Requests.Execute.LATE_NANOS) {
+                        answer.late(lateNanos);
+                    } else {
+                        HomeCallCodec.decode(
+                                        call.getHome(),
+                                        limits.deadline(call.getHome().getTimeoutMicros(), now))
+                                .runAt(storage)
+                                .whenComplete(answer::ofHome);
+                    }
+                }
                 case MUTATE -> {
                     Requests.Mutate mutation = StorageRequestCodec.decode(
                             call.getMutate(), limits.deadline(call.getMutate().getTimeoutMicros(), now));
@@ -132,13 +145,13 @@ final class CallDispatcher {
     }
 
     private void execute(ExecuteRequest request, long deadlineNanos, ExchangeReply answer) throws MalformedException {
-        CompletionStage<Outcome<Execution>> ofHome = HomeCallCodec.serve(request, deadlineNanos, storage);
+        CompletionStage<Outcome<Execution>> ofHome = HomeVerbs.serve(request, deadlineNanos, storage);
         if (ofHome != null) {
             ofHome.thenApply(outcome -> outcome.map(List::of))
                     .whenComplete((outcome, failure) -> answer.ofExecute(List.of(), outcome, failure));
             return;
         }
-        Requests.Execute execute = CommandCodec.decode(request, deadlineNanos);
+        Requests.Execute execute = CommandCodec.decode(LatchVerbs.decode(request), deadlineNanos);
         storage.call(execute)
                 .whenComplete((outcome, failure) -> answer.ofExecute(execute.requests(), outcome, failure));
     }

@@ -6,16 +6,20 @@ import io.dotkv.proto.storage.v1.Call;
 import io.dotkv.proto.storage.v1.Reply;
 import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Execution;
+import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.strict.PaxosCall;
 import io.dotkv.storage.api.strict.PaxosReply;
 import io.dotkv.storage.grpc.codec.CommandCodec;
+import io.dotkv.storage.grpc.codec.HomeCallCodec;
 import io.dotkv.storage.grpc.codec.PaxosCodec;
 import io.dotkv.storage.grpc.codec.StorageAnswerCodec;
 import io.dotkv.storage.grpc.codec.StorageRequestCodec;
 import io.dotkv.storage.grpc.packed.PackedCodec;
 import io.dotkv.storage.grpc.packed.PackedRecord;
+import io.dotkv.storage.grpc.verbs.HomeVerbs;
+import io.dotkv.storage.grpc.verbs.LatchVerbs;
 import io.dotkv.wire.AlgebraCodec;
 import java.util.List;
 import java.util.function.Function;
@@ -30,45 +34,59 @@ import org.jspecify.annotations.Nullable;
  */
 record CallForm<Q, T>(
         Encoder<Q> encoder,
-        Reply.AnswerCase answer,
+        Predicate<Reply> isAnswer,
         Decoder<Reply, Q, T> decoder,
         Predicate<Q> isRepeatable,
         @Nullable Packing<Q, T> packing) {
     static final CallForm<Requests.Read, Row> READ = new CallForm<>(
-            (call, read, now) -> call.setRead(StorageRequestCodec.encode(read, now)),
-            Reply.AnswerCase.ROW,
+            (call, read, now, _) -> call.setRead(StorageRequestCodec.encode(read, now)),
+            Reply::hasRow,
             (reply, _) -> AlgebraCodec.decode(reply.getRow()),
             _ -> true,
             new Packing<>(PackedCodec::encode, PackedCodec::decodeRow, null));
 
     static final CallForm<Requests.Apply, Confirmation> APPLY = new CallForm<>(
-            (call, apply, now) -> call.setApply(StorageRequestCodec.encode(apply, now)),
-            Reply.AnswerCase.DURABLE,
+            (call, apply, now, _) -> call.setApply(StorageRequestCodec.encode(apply, now)),
+            Reply::hasDurable,
             (reply, _) -> StorageAnswerCodec.decode(reply.getDurable()),
             _ -> true,
             new Packing<>(CallForm::pack, null, done -> done));
 
     static final CallForm<Requests.ApplyAll, Confirmation> APPLY_ALL = new CallForm<>(
-            (call, apply, now) -> call.setApplyAll(StorageRequestCodec.encode(apply, now)),
-            Reply.AnswerCase.DURABLE,
+            (call, apply, now, _) -> call.setApplyAll(StorageRequestCodec.encode(apply, now)),
+            Reply::hasDurable,
             (reply, _) -> StorageAnswerCodec.decode(reply.getDurable()),
             _ -> true,
             null);
 
     static final CallForm<Requests.Execute, List<Execution>> EXECUTE = new CallForm<>(
-            (call, execute, now) -> call.setExecute(CommandCodec.encode(execute, now)),
-            Reply.AnswerCase.EXECUTED,
+            (call, execute, now, format) ->
+                    call.setExecute(LatchVerbs.encode(CommandCodec.encode(execute, now), format)),
+            Reply::hasExecuted,
             (reply, execute) -> CommandCodec.decode(reply.getExecuted(), execute),
             _ -> false,
             null);
 
     static final CallForm<PaxosCall, PaxosReply> PAXOS = new CallForm<>(
-            (call, paxos, now) -> call.setPaxos(PaxosCodec.encode(paxos, now)),
-            Reply.AnswerCase.PAXOS,
+            (call, paxos, now, _) -> call.setPaxos(PaxosCodec.encode(paxos, now)),
+            Reply::hasPaxos,
             (reply, _) -> PaxosCodec.decode(reply.getPaxos()),
             // A proposal is not sent twice: a refusal of the second copy would hide that the first may take effect.
             paxos -> !(paxos.step() instanceof PaxosCall.Propose),
             null);
+
+    static <R> CallForm<HomeCall<R>, R> home() {
+        return new CallForm<>(
+                (call, home, now, format) -> HomeVerbs.isVerb(home, format)
+                        ? call.setExecute(HomeVerbs.encode(home, now))
+                        : call.setHome(HomeCallCodec.encode(home, now)),
+                reply -> reply.hasHome() || reply.hasExecuted(),
+                (reply, home) -> reply.hasExecuted()
+                        ? HomeVerbs.decode(reply.getExecuted(), home)
+                        : HomeCallCodec.decode(reply.getHome(), home),
+                _ -> false,
+                null);
+    }
 
     private static @Nullable PackedRecord pack(long id, Requests.Apply apply, long nowNanos) {
         return apply.delta().parts().isEmpty() ? PackedCodec.encode(id, apply, nowNanos) : null;
@@ -84,7 +102,8 @@ record CallForm<Q, T>(
             @Nullable Function<Outcome<Confirmation>, Outcome<T>> confirmation) {}
 
     interface Encoder<Q> {
-        Call.Builder encode(Call.Builder call, Q request, long nowNanos);
+        /** @param format that of the peer */
+        Call.Builder encode(Call.Builder call, Q request, long nowNanos, int format);
     }
 
     interface Packer<Q> {

@@ -4,6 +4,7 @@ import io.dotkv.commands.KeyRequest;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.trace.Span;
+import io.dotkv.proto.storage.v1.CallHomeResponse;
 import io.dotkv.proto.storage.v1.Lost;
 import io.dotkv.proto.storage.v1.Reply;
 import io.dotkv.storage.api.Confirmation;
@@ -68,6 +69,13 @@ final class ExchangeReply {
                 failure,
                 (reply, step) ->
                         reply.orLost(reply().setPaxos(PaxosCodec.encode(step)).build()));
+    }
+
+    void ofHome(@Nullable Outcome<CallHomeResponse.Builder> outcome, @Nullable Throwable failure) {
+        answer(
+                outcome,
+                failure,
+                (reply, done) -> reply.orLost(reply().setHome(done).build()));
     }
 
     void ofExecute(

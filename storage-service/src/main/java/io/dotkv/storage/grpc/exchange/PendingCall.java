@@ -6,10 +6,10 @@ import io.dotkv.kernel.trace.Span;
 import io.dotkv.kernel.trace.TraceContext;
 import io.dotkv.proto.storage.v1.Call;
 import io.dotkv.proto.storage.v1.ExchangeRequest;
-import io.dotkv.proto.storage.v1.ExecuteRequest;
 import io.dotkv.proto.storage.v1.Reply;
 import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Execution;
+import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.MutationListener;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
@@ -17,10 +17,8 @@ import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.StampedWrite;
 import io.dotkv.storage.api.strict.PaxosCall;
 import io.dotkv.storage.api.strict.PaxosReply;
-import io.dotkv.storage.grpc.codec.HomeCallCodec;
 import io.dotkv.storage.grpc.codec.StorageAnswerCodec;
 import io.dotkv.storage.grpc.codec.StorageRequestCodec;
-import io.dotkv.storage.grpc.codec.TimeLimits;
 import io.dotkv.storage.grpc.packed.PackedRecord;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -84,17 +82,8 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
         return new SingleCall<>(CallForm.EXECUTE, request, request.deadlineNanos());
     }
 
-    /** A {@link HomeCall}, which {@link HomeCallCodec} has encoded as a request with one command. */
-    public static <T> SingleCall<?, T> home(
-            ExecuteRequest request, HomeCallCodec.Answer<T> answer, long deadlineNanos) {
-        CallForm<ExecuteRequest, T> form = new CallForm<>(
-                (call, sent, now) ->
-                        call.setExecute(sent.toBuilder().setTimeoutMicros(TimeLimits.microsLeft(deadlineNanos, now))),
-                Reply.AnswerCase.EXECUTED,
-                (reply, _) -> answer.decode(reply.getExecuted()),
-                _ -> false,
-                null);
-        return new SingleCall<>(form, request, deadlineNanos);
+    public static <R> SingleCall<?, R> home(HomeCall<R> request) {
+        return new SingleCall<>(CallForm.<R>home(), request, request.deadlineNanos());
     }
 
     final long deadlineNanos() {
@@ -115,8 +104,9 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
      *
      * @param mayPack whether the stream takes calls in the compact, packed encoding. A traced call is never packed,
      *     because that encoding has no room for a trace
+     * @param format that of the peer
      */
-    final void prepare(long nowNanos, boolean mayPack) {
+    final void prepare(long nowNanos, boolean mayPack, int format) {
         preparedNanos = nowNanos;
         packed = mayPack && trace.traceparent().isEmpty() ? pack(nowNanos) : null;
         if (packed != null) {
@@ -125,7 +115,7 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
         }
         Call.Builder call =
                 Call.newBuilder().setId(id).setTraceparent(trace.traceparent()).setTracestate(trace.tracestate());
-        message = encode(call, nowNanos).build();
+        message = encode(call, nowNanos, format).build();
         size = message.getSerializedSize();
     }
 
@@ -198,7 +188,7 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
             case ASSIGNED -> assigned(reply);
             case REFUSAL -> refuse(StorageAnswerCodec.decode(reply.getRefusal()));
             case LOST -> unknown(reply.getLost().getDetail());
-            case ROW, PAXOS, EXECUTED, DURABLE, ANSWER_NOT_SET -> done(reply);
+            case ROW, PAXOS, EXECUTED, HOME, DURABLE, ANSWER_NOT_SET -> done(reply);
         }
     }
 
@@ -228,7 +218,7 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
     @Nullable
     abstract PendingCall moved();
 
-    abstract Call.Builder encode(Call.Builder call, long nowNanos);
+    abstract Call.Builder encode(Call.Builder call, long nowNanos, int format);
 
     /** The call in the compact encoding without protobuf; null if it has no such encoding. */
     @Nullable
@@ -244,8 +234,8 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
 
     abstract void unknown(String why);
 
-    static void require(Reply.AnswerCase kind, Reply reply) throws MalformedException {
-        if (reply.getAnswerCase() != kind) {
+    static void require(boolean isOfRightKind, Reply reply) throws MalformedException {
+        if (!isOfRightKind) {
             throw new MalformedException("it is of the wrong kind, " + reply.getAnswerCase());
         }
     }
@@ -275,7 +265,7 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
         }
 
         @Override
-        Call.Builder encode(Call.Builder call, long nowNanos) {
+        Call.Builder encode(Call.Builder call, long nowNanos, int format) {
             return call.setMutate(StorageRequestCodec.encode(request, nowNanos));
         }
 
@@ -312,7 +302,7 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
 
         @Override
         synchronized void done(Reply reply) throws MalformedException {
-            require(Reply.AnswerCase.DURABLE, reply);
+            require(reply.hasDurable(), reply);
             if (!assigned) {
                 throw new MalformedException("it says durable, and no dot was assigned");
             }

@@ -51,8 +51,8 @@ public final class SingleCall<Q, T> extends PendingCall {
     }
 
     @Override
-    Call.Builder encode(Call.Builder call, long nowNanos) {
-        return form.encoder().encode(call, request, nowNanos);
+    Call.Builder encode(Call.Builder call, long nowNanos, int format) {
+        return form.encoder().encode(call, request, nowNanos, format);
     }
 
     @Override
@@ -63,7 +63,7 @@ public final class SingleCall<Q, T> extends PendingCall {
 
     @Override
     void done(Reply reply) throws MalformedException {
-        require(form.answer(), reply);
+        require(form.isAnswer().test(reply), reply);
         answer.complete(Outcome.done(form.decoder().decode(reply, request)));
     }
 

@@ -1,0 +1,108 @@
+package io.dotkv.storage.grpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
+import io.dotkv.proto.storage.v1.Call;
+import io.dotkv.proto.storage.v1.ExchangeRequest;
+import io.dotkv.proto.storage.v1.ExchangeResponse;
+import io.dotkv.proto.storage.v1.StorageServiceGrpc;
+import io.dotkv.storage.api.CommittedProgram;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.PackedWrites;
+import io.dotkv.storage.api.StorageCall;
+import io.dotkv.storage.grpc.exchange.ExchangeSettings;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** A client, and a server that announces a given format and gives the answer that the test has set. */
+final class Crossing extends ScriptedStorage implements ServerInterceptor {
+    private final InProcess both = new InProcess(ExchangeSettings.defaults(), Runnable::run);
+    private final List<Call> sent = new ArrayList<>();
+    private final int announced;
+    private Outcome<?> outcome = Outcome.unknown("not scripted");
+
+    Crossing(int announced) {
+        this.announced = announced;
+        both.startServer(
+                () -> ServerInterceptors.intercept(InProcess.service(this, both.ports(), both.settings), this));
+        both.time.runUntil(both.remote::isReachable, 5 * InProcess.SECOND);
+    }
+
+    long deadlineNanos() {
+        return both.in(InProcess.SECOND);
+    }
+
+    StorageServiceGrpc.StorageServiceBlockingStub stub() {
+        return StorageServiceGrpc.newBlockingStub(both.channel);
+    }
+
+    void answer(Outcome<?> next) {
+        outcome = next;
+    }
+
+    /** Asserts that the storage gets the call, and the client the answer. Returns the message on the stream. */
+    <R> Call cross(StorageCall<R> call, R answer) {
+        answer(Outcome.done(answer));
+        assertSame(both.remote.call(call).toCompletableFuture().resultNow(), outcome);
+        assertSame(others.remove(), call);
+        return sent.getLast();
+    }
+
+    private static void assertSame(Object actual, Object expected) {
+        assertThat(actual)
+                .hasSameClassAs(expected)
+                .usingRecursiveComparison()
+                .withEqualsForType((one, other) -> one.encode().equals(other.encode()), PackedWrites.class)
+                .withEqualsForType((one, other) -> one.encode().equals(other.encode()), CommittedProgram.class)
+                .withEqualsForType(Bytes::equals, Bytes.class)
+                .withEqualsForType(Key::equals, Key.class)
+                .isEqualTo(expected);
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // Each test gives the answer that fits its call.
+    public <R> CompletionStage<Outcome<R>> call(StorageCall<R> call) {
+        others.add(call);
+        return CompletableFuture.completedFuture((Outcome<R>) outcome);
+    }
+
+    @Override
+    public <Q, M> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, M> call, Metadata headers, ServerCallHandler<Q, M> next) {
+        ServerCall<Q, M> announcing = new SimpleForwardingServerCall<>(call) {
+            @Override
+            @SuppressWarnings("unchecked") // The message keeps its type.
+            public void sendMessage(M message) {
+                super.sendMessage(
+                        message instanceof ExchangeResponse response
+                                ? (M) response.toBuilder().setFormat(announced).build()
+                                : message);
+            }
+        };
+        return new SimpleForwardingServerCallListener<>(next.startCall(announcing, headers)) {
+            @Override
+            public void onMessage(Q message) {
+                if (message instanceof ExchangeRequest request) {
+                    sent.addAll(request.getCallsList());
+                }
+                super.onMessage(message);
+            }
+        };
+    }
+
+    @Override
+    public void close() {
+        both.close();
+    }
+}
