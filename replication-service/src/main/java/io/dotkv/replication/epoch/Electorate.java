@@ -35,7 +35,7 @@ record Electorate(PartitionId partition, long placement, List<Integer> members, 
     }
 
     /** The set of the replicas for whose index the condition holds. */
-    long which(IntPredicate condition) {
+    long indexes(IntPredicate condition) {
         long set = 0;
         for (int replica = 0; replica < members.size(); replica++) {
             set |= condition.test(replica) ? 1L << replica : 0;

@@ -167,7 +167,7 @@ final class EpochRounds {
     }
 
     private long failed(Table<Integer, PartitionId, Quorum> tried, Set<PartitionId> caughtUp) {
-        return group.which(home -> !caughtUp.containsAll(tried.row(home).keySet()));
+        return group.indexes(home -> !caughtUp.containsAll(tried.row(home).keySet()));
     }
 
     /** The plans that need no further poll after a quick comparison, because commands wait during a takeover. */

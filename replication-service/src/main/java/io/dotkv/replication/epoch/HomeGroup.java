@@ -70,6 +70,6 @@ record HomeGroup(Topology topology, List<ReplicaClient> replicas, List<Electorat
 
     /** The set of the replicas for whose index the condition holds. */
     long which(IntPredicate condition) {
-        return electorates.getFirst().which(condition);
+        return electorates.getFirst().indexes(condition);
     }
 }

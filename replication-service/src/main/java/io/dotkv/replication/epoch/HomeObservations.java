@@ -58,7 +58,7 @@ final class HomeObservations {
     void polled(long responding, List<PromiseTally> tallies, long nowNanos) {
         long before = nowNanos - polledNanos < REMEMBERED_NANOS ? missed : 0;
         polledNanos = nowNanos;
-        missed = group.majority().isReachedBy(responding) ? group.which(_ -> true) & ~responding : 0;
+        missed = group.majority().isReachedBy(responding) ? group.indexes(_ -> true) & ~responding : 0;
         for (long news = missed & ~before; news != 0; news &= news - 1) {
             missedSinceNanos[Long.numberOfTrailingZeros(news)] = nowNanos;
         }
@@ -109,7 +109,7 @@ final class HomeObservations {
         long lately = nowNanos - polledNanos < REMEMBERED_NANOS ? missed : 0;
         long set = behindAt(nowNanos)
                 | (lately
-                        & group.which(
+                        & group.indexes(
                                 replica -> isTakeover || polledNanos - missedSinceNanos[replica] >= MISSED_NANOS));
         return IntStream.range(0, missedSinceNanos.length)
                 .filter(replica -> (set >>> replica & 1) != 0)
@@ -133,7 +133,7 @@ final class HomeObservations {
                                 .anyMatch(promise -> promise.standing() == HomePromise.Standing.CATCHING_UP)
                         ? 1L << replica
                         : 0;
-                avoided |= group.which(
+                avoided |= group.indexes(
                         other -> answer.avoided().contains(group.members().get(other)));
             }
         }
