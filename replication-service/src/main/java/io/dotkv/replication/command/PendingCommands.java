@@ -245,7 +245,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
                 operation.deadlineNanos(),
                 CommandPath.deliveryOf(sequence, call, targets) == CommandPath.Delivery.EARLY
                         ? staged -> spreadEarly(call, staged)
-                        : null);
+                        : null, null);
         if (operation.holder() != 0 && !targets.isSingleNode()) {
             releaseStrays(request, call.node());
         }

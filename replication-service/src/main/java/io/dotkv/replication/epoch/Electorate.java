@@ -17,7 +17,7 @@ import java.util.function.IntPredicate;
  * @param majority a majority of the replicas that answer reads
  * @param joint while the partition moves, a majority of the present replicas and also of the next ones
  */
-record Electorate(PartitionId partition, long placement, List<Integer> members, Quorum majority, Quorum joint) {
+public record Electorate(PartitionId partition, long placement, List<Integer> members, Quorum majority, Quorum joint) {
 
     /** @param readers how many of the members answer reads */
     static Electorate of(PartitionId partition, Placement placement, List<Integer> members, int readers) {
@@ -46,5 +46,19 @@ record Electorate(PartitionId partition, long placement, List<Integer> members, 
     /** The index of an epoch's home; -1 if it is none of the members. */
     int homeOf(HomeEpoch epoch) {
         return members.indexOf(epoch.home());
+    }
+
+    /** The set of the replicas whose members pass a test. */
+    public long which(IntPredicate test) {
+        long set = 0;
+        for (int replica = 0; replica < members.size(); replica++) {
+            set |= test.test(members.get(replica)) ? 1L << replica : 0;
+        }
+        return set;
+    }
+
+    /** Whether the members that pass a test have a replica in common with each majority. */
+    public boolean meetsEachMajority(IntPredicate test) {
+        return !majority.isReachedBy(~which(test));
     }
 }

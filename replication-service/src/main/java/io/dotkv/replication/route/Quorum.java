@@ -32,7 +32,7 @@ public record Quorum(long group, int required, @Nullable Quorum also) {
     }
 
     /** The replicas of all groups. */
-    long counting() {
+    public long counting() {
         return also == null ? group : group | also.counting();
     }
 

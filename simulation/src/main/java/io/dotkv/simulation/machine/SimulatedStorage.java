@@ -1,5 +1,6 @@
 package io.dotkv.simulation.machine;
 
+import io.dotkv.storage.api.BatchCall;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.LatchRequest;
 import io.dotkv.kernel.NodeIdentity;
@@ -86,6 +87,9 @@ final class SimulatedStorage implements Storage {
                         it,
                         there -> new HomeCall.FindFewKeys(
                                 it.placement(), it.databases(), it.partitions(), it.isLocal(), there)));
+            case BatchCall.CommitProgram it -> it.answeredBy(unlessLate("CommitProgram", it, there -> new BatchCall.CommitProgram(it.placement(), it.holder(), it.program(), it.writes(), it.epochs(), it.receipts(), there)));
+            case BatchCall.FindReceipt it -> send("FindReceipt", it, there -> new BatchCall.FindReceipt(it.placement(), it.partition(), it.epoch(), it.ticket(), there));
+            case BatchCall<R> it -> send(it.getClass().getSimpleName(), it.deadlineNanos(), _ -> it);
             case HomeCall<R> it -> unlessLate(it.getClass().getSimpleName(), it, _ -> it);
             case Requests.Scan it ->
                 send(
@@ -158,8 +162,7 @@ final class SimulatedStorage implements Storage {
                         sent.id(),
                         sent.holder(),
                         sent.instantMillis(),
-                        sent.mode(),
-                        there));
+                        sent.mode(), there, null, sent.ticket()));
     }
 
     /**

@@ -80,6 +80,7 @@ public sealed interface PullMessage {
      * @param placement the placement number of the sender at the snapshot: every write that it has accepted under an
      *     older one is in the snapshot
      * @param votesLocally whether the sender counts as a donor for the writes of its region
+     * @param terms those of the sender, for a replica of its region that catches up
      */
     record End(
             PartitionId partition,
@@ -90,11 +91,18 @@ public sealed interface PullMessage {
             boolean voting,
             int node,
             String asker,
-            long placement,
-            boolean votesLocally)
+            long placement, boolean votesLocally, TermState terms)
             implements PullMessage {
         public End {
             votesLocally |= voting;
+        }
+
+        public End(PartitionId partition, long answer, int batches, boolean full, DotSet clock, boolean voting, int node, String asker, long placement, boolean votesLocally) {
+            this(partition, answer, batches, full, clock, voting, node, asker, placement, votesLocally, TermState.NONE);
+        }
+
+        public End with(TermState otherTerms, long otherPlacement) {
+            return new End(partition, answer, batches, full, clock, voting, node, asker, otherPlacement, votesLocally, otherTerms);
         }
 
         /** From a sender that has the full vote or none. */

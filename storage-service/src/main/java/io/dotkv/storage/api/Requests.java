@@ -338,6 +338,7 @@ public final class Requests {
      * @param instantMillis the wall time at which the commands take place; 0 for the replica's present time
      * @param onStaged is told of the change before the answer, if the change may be sent to other replicas before it is
      *     durable here. Only for a single command at a storage {@linkplain Storage#isInProcess in this process}
+     * @param ticket under which the batch of the call carries its replies; null if the answer cannot be lost
      */
     public record Execute(
             long placement,
@@ -347,8 +348,8 @@ public final class Requests {
             long instantMillis,
             Mode mode,
             long deadlineNanos,
-            @Nullable Consumer<Execution> onStaged)
-            implements StorageCall.Timed<List<Execution>> {
+            @Nullable Consumer<Execution> onStaged, @Nullable CallTicket ticket) implements StorageCall.Timed<List<Execution>> {
+
 
         public Execute(
                 long placement,
@@ -358,7 +359,7 @@ public final class Requests {
                 long instantMillis,
                 Mode mode,
                 long deadlineNanos) {
-            this(placement, requests, id, holder, instantMillis, mode, deadlineNanos, null);
+            this(placement, requests, id, holder, instantMillis, mode, deadlineNanos, null, null);
         }
 
         /** A latch ends this long after its holder has last used or renewed it. */
@@ -412,7 +413,9 @@ public final class Requests {
              */
             HAS_ASKED,
             /** The replica may have missed a later expiry of a large collection, as for a {@link Mutate}. */
-            MAY_LACK_EXPIRY
+            MAY_LACK_EXPIRY,
+            /** The home runs the commands only after its recovery, and commits their changes in a {@link CommandBatch}. */
+            BATCHED
         }
 
         /**
@@ -447,6 +450,11 @@ public final class Requests {
             /** Whether the answer may come before the changes of the holder are durable. */
             public boolean isUndoable() {
                 return durability == Durability.UNDOABLE;
+            }
+
+            /** Whether the answer comes when a batch with the changes is committed. */
+            public boolean isBatched() {
+                return has(Option.BATCHED) && !isUndoable();
             }
 
             /** Whether each change is stored with its write id, by which a replica recognizes a retry. */

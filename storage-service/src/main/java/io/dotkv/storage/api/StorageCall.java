@@ -48,8 +48,7 @@ public sealed interface StorageCall<R>
                     Requests.Digest,
                     Requests.Mend,
                     Requests.KeepHint,
-                    Requests.Execute,
-                    HomeCall {
+                    Requests.Execute, HomeCall, BatchCall {
         long deadlineNanos();
     }
 }

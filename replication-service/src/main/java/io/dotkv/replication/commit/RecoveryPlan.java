@@ -1,0 +1,90 @@
+package io.dotkv.replication.commit;
+
+import io.dotkv.storage.api.BatchHeader;
+import com.google.common.collect.Sets;
+import java.util.List;
+import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
+import io.dotkv.storage.api.Term;
+import java.util.SequencedMap;
+import java.util.LinkedHashMap;
+import io.dotkv.storage.api.BatchId;
+import java.util.ArrayList;
+import io.dotkv.replication.epoch.Electorate;
+import java.util.stream.Stream;
+import java.util.Collection;
+import java.util.TreeSet;
+import com.google.common.collect.Maps;
+import java.util.Map;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.storage.api.BatchCall;
+import java.util.SortedMap;
+import java.util.TreeMap;
+/**
+ * What a recovery concludes from the promises of the replicas. It keeps each batch that may be committed and is not
+ * stable. Any one partition can make a batch void, so only a recovery of all its partitions may keep it.
+ *
+ * @param further the partitions with which the recovery has to begin again. The rest counts only if there are none
+ * @param doubtful the batches that are not kept, and whose home still has their rows. Each is stable if another replica
+ *     has its first write, and void otherwise
+ */
+public record RecoveryPlan(SortedSet<PartitionId> further, List<BatchId> kept, List<BatchHeader> doubtful) {
+
+    /**
+     * Whether these members are enough for a step. A replica that catches up may have lost batches and terms. But if
+     * all replicas have answered, there is nothing more to learn.
+     *
+     * @param promises by member
+     */
+    public static boolean suffice(Collection<Electorate> electorates, Map<Integer, BatchCall.Prepared> promises) {
+        return electorates.stream().allMatch(each -> {
+            long answered = each.which(promises::containsKey);
+            return each.joint().isReachedBy(answered)
+                    && ((each.majority().group() & ~answered) == 0 || each.meetsEachMajority(member -> votes(promises.get(member), each)));
+        });
+    }
+
+    private static boolean votes(BatchCall.@Nullable Prepared promise, Electorate electorate) {
+        return promise != null && promise.voting().contains(electorate.partition());
+    }
+
+    /** @param promises by member. They must {@link #suffice} */
+    public static RecoveryPlan of(SortedMap<PartitionId, Electorate> electorates, SortedMap<Integer, BatchCall.Prepared> promises) {
+        SequencedMap<BatchId, SortedMap<Integer, BatchCall.HeldHeader>> batches = new LinkedHashMap<>();
+        promises.forEach((member, promise) -> promise.held().forEach(held -> batches.computeIfAbsent(held.header().id(), _ -> new TreeMap<>()).put(member, held)));
+        RecoveryPlan plan = new RecoveryPlan(new TreeSet<>(), new ArrayList<>(), new ArrayList<>());
+        for (SortedMap<Integer, BatchCall.HeldHeader> holders : batches.sequencedValues()) {
+            BatchHeader batch = holders.firstEntry().getValue().header();
+            if (batch.partitions().stream().map(electorates::get).allMatch(each -> each == null || mayBeCommitted(each, holders, promises))) {
+                plan.kept.add(batch.id());
+            } else if (holders.values().stream().anyMatch(BatchCall.HeldHeader::isTentative)) {
+                plan.doubtful.add(batch);
+            } else {
+                continue;
+            }
+            plan.further.addAll(Sets.difference(batch.partitions(), electorates.keySet()));
+        }
+        return plan;
+    }
+
+    private static boolean mayBeCommitted(Electorate electorate, Map<Integer, BatchCall.HeldHeader> holders, Map<Integer, BatchCall.Prepared> promises) {
+        PartitionId partition = electorate.partition();
+        Term proposed = highest(partition, holders.values().stream().map(held -> held.header().terms()));
+        Term accepted = highest(partition, promises.values().stream().map(BatchCall.Prepared::accepted));
+        return !accepted.isAfter(proposed)
+                && !electorate.meetsEachMajority(member -> votes(promises.get(member), electorate) && !holders.containsKey(member));
+    }
+
+    private static Term highest(PartitionId partition, Stream<Map<PartitionId, Term>> terms) {
+        return terms.map(each -> each.getOrDefault(partition, Term.NONE)).reduce(Term.NONE, Term::max);
+    }
+
+    /** The lowest version of a ticket whose receipt, if there is one, is sure to be in these answers. */
+    public static long receiptsSince(BatchQuorum quorum, Map<Integer, BatchCall.Accepted> answers) {
+        return answers.values().stream()
+                .mapToLong(BatchCall.Accepted::since)
+                .filter(since -> quorum.isMetBy(Maps.filterValues(answers, each -> each.since() <= since)::containsKey))
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+}

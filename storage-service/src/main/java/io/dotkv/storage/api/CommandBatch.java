@@ -1,0 +1,123 @@
+package io.dotkv.storage.api;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import io.dotkv.kernel.Dot;
+import io.dotkv.kernel.encoding.Encoding;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.encoding.ByteReader;
+import io.dotkv.kernel.encoding.ByteWriter;
+import com.google.common.collect.ImmutableSortedMap;
+import io.dotkv.kernel.PartitionId;
+import java.util.SortedMap;
+import io.dotkv.kernel.encoding.MalformedException;
+import java.util.TreeMap;
+/**
+ * The writes of some commands or programs, which take effect together or never. A batch is <i>committed</i> once a
+ * majority of the replicas of each of its partitions holds it in one term, and <i>stable</i> once such a majority has
+ * applied it durably. The encoded form travels between nodes, and is stored until the batch is stable.
+ *
+ * <pre>
+ * byte 1, the id as a dot, varint placement; varint partitions, for each: varint number, term;
+ * bytes of the {@link PackedWrites}, empty for none; varint receipts, each {@link CallReceipt};
+ * 4 bytes CRC-32C of all before
+ * </pre>
+ *
+ * <p>Immutable.
+ */
+public final class CommandBatch {
+    private static final int VERSION = 1;
+
+    private final BatchHeader header;
+    private final long placement;
+    private final @Nullable PackedWrites writes;
+    private final List<CallReceipt> receipts;
+    private volatile @Nullable Bytes encoded;
+
+    /** @param placement the version of the layout whose rules give the partitions of the writes */
+    public CommandBatch(BatchId id, ImmutableSortedMap<PartitionId, Term> terms, long placement, @Nullable PackedWrites writes, List<CallReceipt> receipts) {
+        this.header = new BatchHeader(id, terms, writes == null ? null : KeyDot.of(writes.first().delta()));
+        this.placement = placement;
+        this.writes = writes;
+        this.receipts = List.copyOf(receipts);
+    }
+
+    public BatchHeader header() {
+        return header;
+    }
+
+    public BatchId id() {
+        return header.id();
+    }
+
+    public long placement() {
+        return placement;
+    }
+
+    public List<PackedWrites.Write> writes() {
+        return writes == null ? List.of() : writes.all();
+    }
+
+    public List<CallReceipt> receipts() {
+        return receipts;
+    }
+
+    /** The batch as a recovery proposes it again. */
+    public CommandBatch in(Term term) {
+        return new CommandBatch(id(), header.in(term).terms(), placement, writes, receipts);
+    }
+
+    /** About how much memory the batch holds, with its encoded form. */
+    public long weightBytes() {
+        return encode().length() + (writes == null ? 0 : writes.weightBytes());
+    }
+
+    public Bytes encode() {
+        Bytes known = encoded;
+        if (known == null) {
+            Bytes packed = writes == null ? Bytes.EMPTY : new PackedWrites(writes.all()).encode();
+            ByteWriter writer = new ByteWriter(packed.length() + 8 * header.terms().size() + 64 * (1 + receipts.size()));
+            writer.writeByte(VERSION);
+            Encoding.writeDot(writer, new Dot(id().origin(), id().number()));
+            writer.writeVarint(placement);
+            writer.writeVarint(header.terms().size());
+            header.terms().forEach((partition, term) -> {
+                writer.writeVarint(partition.number());
+                term.writeTo(writer);
+            });
+            writer.writeBytes(packed);
+            writer.writeVarint(receipts.size());
+            receipts.forEach(receipt -> receipt.writeTo(writer));
+            writer.writeChecksum();
+            known = Bytes.wrap(writer.toByteArray());
+            encoded = known;
+        }
+        return known;
+    }
+
+    public static CommandBatch decode(Bytes encoded) throws MalformedException {
+        ByteReader reader = ByteReader.checked(encoded.array());
+        if (reader.readByte() != VERSION) {
+            throw new MalformedException("a batch has an unknown version");
+        }
+        Dot id = Encoding.readDot(reader);
+        long placement = reader.readVarint();
+        SortedMap<PartitionId, Term> terms = new TreeMap<>();
+        for (int left = reader.readSize(reader.remaining()); left > 0; left--) {
+            terms.put(new PartitionId(reader.readSize(PartitionId.MAX_PARTITIONS - 1)), Term.readFrom(reader));
+        }
+        if (terms.isEmpty()) {
+            throw new MalformedException("a batch has no partition");
+        }
+        Bytes packed = reader.readBytes();
+        List<CallReceipt> receipts = new ArrayList<>(0);
+        for (int left = reader.readSize(reader.remaining()); left > 0; left--) {
+            receipts.add(CallReceipt.readFrom(reader));
+        }
+        reader.expectEnd();
+        CommandBatch batch = new CommandBatch(new BatchId(id.actor(), id.counter()), ImmutableSortedMap.copyOfSorted(terms), placement, packed.isEmpty() ? null : PackedWrites.decode(packed), receipts);
+        batch.encoded = encoded;
+        return batch;
+    }
+}

@@ -1,0 +1,89 @@
+package io.dotkv.storage.commit;
+
+import java.util.Objects;
+import io.dotkv.storage.api.CallReceipt;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import java.util.LinkedHashMap;
+import io.dotkv.storage.api.CallTicket;
+import java.util.TreeMap;
+/**
+ * The receipts of the committed batches that a storage knows, as in the client table of Viewstamped Replication. A
+ * receipt stays until a later ticket of its sender has a higher floor. If memory runs out, the table raises the floor
+ * itself, so a missing receipt above the floor always means that the call has not run.
+ *
+ * <p>One thread at a time.
+ */
+public final class ReceiptTable {
+    private static final int ENTRY_BYTES = 160;
+    private static final int MAX_SENDERS = 4_096;
+
+    private final long maxBytes;
+    /** The sender whose last receipt is the oldest comes first. */
+    private final LinkedHashMap<Long, OfSender> senders = new LinkedHashMap<>();
+
+    private long bytes;
+
+    private static final class OfSender {
+        final TreeMap<Long, CallReceipt> byNumber = new TreeMap<>();
+        long floor;
+    }
+
+    public ReceiptTable(long maxBytes) {
+        this.maxBytes = maxBytes;
+    }
+
+    public void add(CallReceipt receipt) {
+        CallTicket ticket = receipt.ticket();
+        OfSender sender = Objects.requireNonNullElseGet(senders.get(ticket.sender()), OfSender::new);
+        senders.putLast(ticket.sender(), sender);
+        if (sender.byNumber.putIfAbsent(ticket.number(), receipt) == null) {
+            bytes += weightOf(receipt);
+        }
+        raise(sender, ticket.floor());
+        if (senders.size() > MAX_SENDERS) {
+            raise(senders.pollFirstEntry().getValue(), Long.MAX_VALUE);
+        }
+        if (bytes > maxBytes) {
+            senders.sequencedValues().forEach(this::makeRoom);
+        }
+    }
+
+    private void makeRoom(OfSender sender) {
+        while (bytes > maxBytes && !sender.byNumber.isEmpty()) {
+            sender.floor = sender.byNumber.firstKey() + 1;
+            bytes -= weightOf(sender.byNumber.pollFirstEntry().getValue());
+        }
+    }
+
+    private void raise(OfSender sender, long floor) {
+        sender.floor = Math.max(sender.floor, floor);
+        while (!sender.byNumber.isEmpty() && sender.byNumber.firstKey() < sender.floor) {
+            bytes -= weightOf(sender.byNumber.pollFirstEntry().getValue());
+        }
+    }
+
+    private static long weightOf(CallReceipt receipt) {
+        return (long) ENTRY_BYTES + receipt.replies().length();
+    }
+
+    /** The receipt of a call, which is of an unknown fate below the floor. Null if the call may still run. */
+    public @Nullable CallReceipt find(CallTicket ticket) {
+        OfSender sender = senders.get(ticket.sender());
+        if (sender == null) {
+            return null;
+        }
+        return ticket.number() < sender.floor ? CallReceipt.unknown(ticket) : sender.byNumber.get(ticket.number());
+    }
+
+    /** What another table has to add in order to know all that this one does. The number 0 only carries a floor. */
+    public List<CallReceipt> all() {
+        List<CallReceipt> all = new ArrayList<>();
+        senders.forEach((id, sender) -> {
+            all.add(CallReceipt.unknown(new CallTicket(id, 0, Math.max(1, sender.floor), 0)));
+            all.addAll(sender.byNumber.values());
+        });
+        return all;
+    }
+}
