@@ -63,7 +63,8 @@ public final class PrivateEpochs {
                 call.instantMillis(),
                 call.mode().in(HomeEpoch.NONE),
                 call.deadlineNanos(),
-                call.onStaged());
+                call.onStaged(),
+                call.ticket());
     }
 
     private CompletionStage<Outcome<HomeCall.PollAnswer>> poll(HomeCall.Poll call, Storage real) {

@@ -174,6 +174,7 @@ final class AccessTable {
                 StorageServiceGrpc.getExchangeMethod(),
                 StorageServiceGrpc.getPaxosMethod(),
                 StorageServiceGrpc.getCallHomeMethod(),
+                StorageServiceGrpc.getCallBatchMethod(),
                 StorageServiceGrpc.getTakeDueGroupsMethod(),
                 StorageServiceGrpc.getGetChangesMethod());
     }

@@ -167,7 +167,8 @@ class FenceTest {
                 call.instantMillis(),
                 new Requests.Execute.Mode(mode.retries(), mode.durability(), options, mode.epoch()),
                 call.deadlineNanos(),
-                call.onStaged());
+                call.onStaged(),
+                call.ticket());
     }
 
     /** Plants the faults that only change, delay or leave out a call. */

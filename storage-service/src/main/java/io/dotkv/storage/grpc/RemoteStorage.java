@@ -12,6 +12,7 @@ import io.dotkv.proto.storage.v1.KeepHintResponse;
 import io.dotkv.proto.storage.v1.StorageServiceGrpc;
 import io.dotkv.proto.storage.v1.StorageServiceGrpc.StorageServiceStub;
 import io.dotkv.proto.storage.v1.TakeDueGroupsRequest;
+import io.dotkv.storage.api.BatchCall;
 import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.MutationListener;
 import io.dotkv.storage.api.Outcome;
@@ -97,6 +98,10 @@ public final class RemoteStorage implements Storage {
                         .answer());
             case HomeCall<R> it ->
                 links.send(HomeCallCodec.keyOf(it), PendingCall.home(it)).answer();
+            case BatchCall.CommitProgram it ->
+                it.answeredBy(
+                        links.send(it.program().key(), PendingCall.batch(it)).answer());
+            case BatchCall<R> it -> links.sendPacked(PendingCall.batch(it)).answer();
             case Requests.Assume it ->
                 changing(
                         it,

@@ -25,6 +25,7 @@ import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.StorageCall;
 import io.dotkv.storage.api.StorageDescription;
+import io.dotkv.storage.grpc.codec.BatchCallCodec;
 import io.dotkv.storage.grpc.codec.CacheCodec;
 import io.dotkv.storage.grpc.codec.DamageCodec;
 import io.dotkv.storage.grpc.codec.FeedCodec;
@@ -92,6 +93,11 @@ public final class StorageGrpcService implements BindableService {
                 .addMethod(StorageServiceGrpc.getExchangeMethod(), ServerCalls.asyncBidiStreamingCall(this::exchange))
                 .addMethod(StorageServiceGrpc.getPullMethod(), ServerCalls.asyncServerStreamingCall(this::pull))
                 .addMethod(mutate())
+                .addMethod(Answering.of(
+                        StorageServiceGrpc.getCallBatchMethod(),
+                        request -> BatchCallCodec.decode(request, deadline(request.getTimeoutMicros()))
+                                .runAt(storage),
+                        (_, response) -> response.build()))
                 .addMethod(Answering.of(
                         StorageServiceGrpc.getCallHomeMethod(),
                         request -> HomeCallCodec.decode(request, deadline(request.getTimeoutMicros()))

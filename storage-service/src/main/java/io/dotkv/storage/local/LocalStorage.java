@@ -6,6 +6,7 @@ import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.Row;
 import io.dotkv.storage.api.Assignment;
 import io.dotkv.storage.api.AssignmentAck;
+import io.dotkv.storage.api.BatchCall;
 import io.dotkv.storage.api.DatabaseSize;
 import io.dotkv.storage.api.ExpiryListener;
 import io.dotkv.storage.api.HomeCall;
@@ -197,6 +198,8 @@ public final class LocalStorage implements Storage {
                         new RemainsSearch(engine, programs, hints, assigned, environment.clock()).find(state, it)));
             case HomeCall.FindFewKeys it ->
                 it.answeredBy(byReader(state -> new FewKeysSearch(engine, state, environment.clock()).find(it)));
+            case BatchCall<R> _ ->
+                unlessClosed(state -> CompletableFuture.completedFuture(Outcome.refused(state.homeMoves())));
             case HomeCall<R> it -> {
                 // The self-check of a peer is no request.
                 if (!(it instanceof HomeCall.CheckLatches check

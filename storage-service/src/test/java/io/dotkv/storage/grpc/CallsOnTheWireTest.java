@@ -99,6 +99,8 @@ class CallsOnTheWireTest {
                 List.of(
                         CommittedProgram.ofFinal(WRITES),
                         new CommittedProgram(WRITES, new HomeEpoch(3, 2), 4, new LinkedHashMap<>())));
+        cross(new HomeCall.Drain(1, deadline), true);
+        cross(new HomeCall.Drain(1, deadline), false);
         cross(new HomeCall.ReportLoad(1, 2, 300, deadline), 400L);
         HomeCall.FindFewKeys find = new HomeCall.FindFewKeys(
                 1, List.of(0, 3, FewKeys.STRICT), List.of(new PartitionId(200)), true, deadline);

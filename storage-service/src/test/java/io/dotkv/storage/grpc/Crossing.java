@@ -8,6 +8,7 @@ import io.dotkv.proto.storage.v1.Call;
 import io.dotkv.proto.storage.v1.ExchangeRequest;
 import io.dotkv.proto.storage.v1.ExchangeResponse;
 import io.dotkv.proto.storage.v1.StorageServiceGrpc;
+import io.dotkv.storage.api.CommandBatch;
 import io.dotkv.storage.api.CommittedProgram;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PackedWrites;
@@ -65,6 +66,7 @@ final class Crossing extends ScriptedStorage implements ServerInterceptor {
                 .usingRecursiveComparison()
                 .withEqualsForType((one, other) -> one.encode().equals(other.encode()), PackedWrites.class)
                 .withEqualsForType((one, other) -> one.encode().equals(other.encode()), CommittedProgram.class)
+                .withEqualsForType((one, other) -> one.encode().equals(other.encode()), CommandBatch.class)
                 .withEqualsForType(Bytes::equals, Bytes.class)
                 .withEqualsForType(Key::equals, Key.class)
                 .isEqualTo(expected);

@@ -7,6 +7,7 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
 import io.dotkv.storage.api.AssignmentAck;
+import io.dotkv.storage.api.BatchCall;
 import io.dotkv.storage.api.CacheRule;
 import io.dotkv.storage.api.CacheSize;
 import io.dotkv.storage.api.Confirmation;
@@ -86,6 +87,7 @@ class ScriptedStorage implements Storage {
         return switch (call) {
             case Requests.Execute it -> throw new UnsupportedOperationException("no script has commands");
             case HomeCall<R> it -> throw new UnsupportedOperationException("no script has a home");
+            case BatchCall<R> _ -> throw new UnsupportedOperationException("no script has batches");
             case Requests.Read it -> it.answeredBy(read(it));
             case Requests.Apply it -> it.answeredBy(apply(it));
             case Requests.ApplyAll it -> it.answeredBy(noted(it, Outcome.done(new Confirmation(it.placement(), 0))));

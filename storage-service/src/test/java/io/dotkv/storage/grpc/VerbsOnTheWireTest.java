@@ -57,6 +57,8 @@ class VerbsOnTheWireTest extends CallsOnTheWireTest {
                         ".commit \\001\\002\\003 2 ",
                         ".replicated \\001\\002\\003",
                         ".unreplicated",
+                        ".drain",
+                        ".drain",
                         ".reportload 2 300");
     }
 
@@ -66,7 +68,6 @@ class VerbsOnTheWireTest extends CallsOnTheWireTest {
         try (Crossing upgraded = new Crossing(Feature.CURRENT_FORMAT)) {
             long due = upgraded.deadlineNanos();
             List<Call> sent = List.of(
-                    upgraded.cross(new HomeCall.Drain(1, due), true),
                     upgraded.cross(new HomeCall.Confirmed(1, named, true, due), true),
                     upgraded.cross(new HomeCall.AwaitConfirmed(1, named, due), false),
                     upgraded.cross(new HomeCall.FetchUnconfirmed(1, named.getFirst(), due), Optional.empty()),
@@ -74,8 +75,7 @@ class VerbsOnTheWireTest extends CallsOnTheWireTest {
 
             assertThat(sent)
                     .map(call -> call.getExecute().getCommands(0).getVerb())
-                    .containsExactly(
-                            ".drain", ".confirmed", ".awaitconfirmed", ".fetchunconfirmed", ".fetchunconfirmed");
+                    .containsExactly(".confirmed", ".awaitconfirmed", ".fetchunconfirmed", ".fetchunconfirmed");
         }
     }
 

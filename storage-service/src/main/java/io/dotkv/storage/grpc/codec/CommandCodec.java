@@ -27,6 +27,7 @@ import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Requests.Execute.Durability;
 import io.dotkv.storage.api.Requests.Execute.Mode;
 import io.dotkv.storage.api.Requests.Execute.Option;
+import io.dotkv.storage.api.Requests.Execute.Retries;
 import io.dotkv.wire.AlgebraCodec;
 import io.dotkv.wire.ReplyCodec;
 import java.util.ArrayList;
@@ -55,6 +56,12 @@ public final class CommandCodec {
                 .setTakesPayloadArguments(true)
                 .setTimeoutMicros(TimeLimits.microsLeft(request.deadlineNanos(), nowNanos));
         EpochCodec.encode(request.mode().epoch(), message::setEpoch);
+        if (request.mode().has(Option.BATCHED)) {
+            message.setBatched(true).setWithoutWriteIds(request.mode().retries() == Retries.NONE);
+        }
+        if (request.ticket() != null) {
+            message.setTicket(BatchCodec.encode(request.ticket()));
+        }
         request.requests().forEach(each -> message.addCommands(encode(each)));
         return message.build();
     }
@@ -70,14 +77,18 @@ public final class CommandCodec {
                 request.getHolder(),
                 AlgebraCodec.millis(request.getInstantMillis()),
                 modeOf(request).in(EpochCodec.decode(request.getEpoch())),
-                deadlineNanos);
+                deadlineNanos,
+                null,
+                request.hasTicket() ? BatchCodec.decode(request.getTicket()) : null);
     }
 
     private static Mode modeOf(ExecuteRequest request) {
+        Retries later = request.getWithoutWriteIds() ? Retries.NONE : Retries.ANYWHERE;
         return new Mode(
-                        request.getMayBeRetry() ? Requests.Execute.Retries.THIS_ONE : Requests.Execute.Retries.ANYWHERE,
+                        request.getMayBeRetry() ? Retries.THIS_ONE : later,
                         request.getDeferred() && request.getUndoable() ? Durability.UNDOABLE : Durability.AT_ONCE)
                 .withIf(request.getAcceptsLag(), Option.ACCEPTS_LAG)
+                .withIf(request.getBatched(), Option.BATCHED)
                 .withIf(request.getLocal(), Option.LOCAL)
                 .withIf(request.getHasAsked(), Option.HAS_ASKED)
                 .withIf(request.getDoubtsDeadlines(), Option.MAY_LACK_EXPIRY);

@@ -32,11 +32,15 @@ public final class EpochCodec {
     /** Sets the field of a message, unless there is no epoch. */
     public static void encode(HomeEpoch epoch, Consumer<Epoch> field) {
         if (!epoch.isNone()) {
-            field.accept(Epoch.newBuilder()
-                    .setCounter(epoch.counter())
-                    .setHome(epoch.home())
-                    .build());
+            field.accept(encode(epoch));
         }
+    }
+
+    static Epoch encode(HomeEpoch epoch) {
+        return Epoch.newBuilder()
+                .setCounter(epoch.counter())
+                .setHome(epoch.home())
+                .build();
     }
 
     public static HomeEpoch decode(Epoch epoch) throws MalformedException {
@@ -101,10 +105,7 @@ public final class EpochCodec {
                     .setCount(run.size())
                     .setStanding(STANDINGS.encode(first.standing()))
                     .setLeased(first.isLeased());
-            first.epochs()
-                    .forEach(epoch -> promise.addEpochsBuilder()
-                            .setCounter(epoch.counter())
-                            .setHome(epoch.home()));
+            first.epochs().forEach(epoch -> promise.addEpochs(encode(epoch)));
             encode(first.resigned(), promise::setResigned);
         }
         return message.build();
@@ -138,7 +139,7 @@ public final class EpochCodec {
                 promise.getLeased());
     }
 
-    static List<Integer> members(List<Integer> numbers) throws MalformedException {
+    private static List<Integer> members(List<Integer> numbers) throws MalformedException {
         return AlgebraCodec.decodeAll(numbers, number -> StorageRequestCodec.notNegative("a member's number", number));
     }
 }

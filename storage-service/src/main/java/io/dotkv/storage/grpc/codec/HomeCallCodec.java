@@ -7,6 +7,7 @@ import io.dotkv.proto.storage.v1.CallHomeRequest;
 import io.dotkv.proto.storage.v1.CallHomeResponse;
 import io.dotkv.proto.storage.v1.CheckLatches;
 import io.dotkv.proto.storage.v1.DatabaseRemains;
+import io.dotkv.proto.storage.v1.DrainHome;
 import io.dotkv.proto.storage.v1.FindRemains;
 import io.dotkv.proto.storage.v1.ListUnreplicated;
 import io.dotkv.proto.storage.v1.PartitionList;
@@ -65,7 +66,8 @@ public final class HomeCallCodec {
             case HomeCall.FindRemains it ->
                 request.setFindRemains(FindRemains.newBuilder().setDatabase(it.database()));
             case HomeCall.FindFewKeys it -> request.setFindFewKeys(FewKeysCodec.encode(it));
-            case HomeCall.Confirmed _, HomeCall.AwaitConfirmed _, HomeCall.FetchUnconfirmed _, HomeCall.Drain _ ->
+            case HomeCall.Drain _ -> request.setDrain(DrainHome.getDefaultInstance());
+            case HomeCall.Confirmed _, HomeCall.AwaitConfirmed _, HomeCall.FetchUnconfirmed _ ->
                 throw new IllegalArgumentException("only a verb carries " + call);
         };
     }
@@ -127,6 +129,7 @@ public final class HomeCallCodec {
                 new ReceivedCall<>(
                         FewKeysCodec.decode(request.getFindFewKeys(), placement, deadlineNanos),
                         found -> response.setFewKeys(FewKeysCodec.encode(found)));
+            case DRAIN -> new ReceivedCall<>(new HomeCall.Drain(placement, deadlineNanos), response::setDrained);
             case CALL_NOT_SET -> throw new MalformedException("the request has no call that this version knows");
         };
     }
@@ -152,6 +155,7 @@ public final class HomeCallCodec {
             when response.hasRemains() -> it.answeredWith(REMAINS.decode(response.getRemains()));
             case HomeCall.FindFewKeys it
             when response.hasFewKeys() -> it.answeredWith(FewKeysCodec.decode(response.getFewKeys()));
+            case HomeCall.Drain it when response.hasDrained() -> it.answeredWith(response.getDrained());
             case HomeCall<R> _ -> throw new MalformedException("it is of the wrong kind, " + response.getResultCase());
         };
     }

@@ -26,6 +26,7 @@ import io.dotkv.storage.api.IdentifiedWrite;
 import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.TermState;
 import io.dotkv.storage.api.WriteId;
 import io.dotkv.wire.AlgebraCodec;
 import java.util.ArrayList;
@@ -171,18 +172,7 @@ public final class PullCodec {
         PullResponse.Builder response = PullResponse.newBuilder();
         switch (message) {
             case PullMessage.Rows rows -> response.setRows(encode(rows, sharesBase));
-            case PullMessage.End end ->
-                response.setEnd(PullEnd.newBuilder()
-                        .setPartition(end.partition().number())
-                        .setAnswer(end.answer())
-                        .setBatches(end.batches())
-                        .setFull(end.full())
-                        .setClock(AlgebraCodec.encode(end.clock()))
-                        .setVoting(end.voting())
-                        .setVotesLocally(end.votesLocally() && !end.voting())
-                        .setNodeNumber(end.node())
-                        .setAsker(end.asker())
-                        .setPlacement(end.placement()));
+            case PullMessage.End end -> response.setEnd(encodeEnd(end));
             case PullMessage.Unavailable unavailable ->
                 response.setRefusal(PullRefusal.newBuilder()
                         .setPartition(unavailable.partition().number())
@@ -343,6 +333,25 @@ public final class PullCodec {
         }
     }
 
+    private static PullEnd encodeEnd(PullMessage.End end) {
+        PullEnd.Builder message = PullEnd.newBuilder()
+                .setPartition(end.partition().number())
+                .setAnswer(end.answer())
+                .setBatches(end.batches())
+                .setFull(end.full())
+                .setClock(AlgebraCodec.encode(end.clock()))
+                .setVoting(end.voting())
+                .setVotesLocally(end.votesLocally() && !end.voting())
+                .setNodeNumber(end.node())
+                .setAsker(end.asker())
+                .setPlacement(end.placement());
+        if (!end.terms().equals(TermState.NONE)) {
+            message.setPromisedTerm(BatchCodec.encode(end.terms().promised()))
+                    .setAcceptedTerm(BatchCodec.encode(end.terms().accepted()));
+        }
+        return message.build();
+    }
+
     private static PullMessage.End decode(PullEnd end) throws MalformedException {
         return new PullMessage.End(
                 StorageRequestCodec.partition(end.getPartition()),
@@ -354,6 +363,7 @@ public final class PullCodec {
                 StorageRequestCodec.positive("node_number", end.getNodeNumber()),
                 replicaId(end.getAsker()),
                 StorageRequestCodec.placement(end.getPlacement()),
-                end.getVotesLocally());
+                end.getVotesLocally(),
+                new TermState(BatchCodec.decode(end.getPromisedTerm()), BatchCodec.decode(end.getAcceptedTerm())));
     }
 }

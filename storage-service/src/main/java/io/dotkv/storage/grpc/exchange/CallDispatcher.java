@@ -10,6 +10,7 @@ import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
+import io.dotkv.storage.grpc.codec.BatchCallCodec;
 import io.dotkv.storage.grpc.codec.CommandCodec;
 import io.dotkv.storage.grpc.codec.HomeCallCodec;
 import io.dotkv.storage.grpc.codec.PaxosCodec;
@@ -80,6 +81,11 @@ final class CallDispatcher {
                         "serve " + call.getRequestCase().name().toLowerCase(Locale.ROOT),
                         new TraceContext(call.getTraceparent(), call.getTracestate()));
         ExchangeReply answer = new ExchangeReply(stream, call.getId(), call.getSerializedSize(), span);
+        if (lateNanos > Requests.Execute.LATE_NANOS
+                && (call.hasExecute() || call.hasHome() || call.getBatch().hasSealProgram())) {
+            answer.late(lateNanos);
+            return;
+        }
         try (var _ = span.enter()) {
             switch (call.getRequestCase()) {
                 case READ ->
@@ -102,27 +108,20 @@ final class CallDispatcher {
                                     call.getPaxos(),
                                     limits.deadline(call.getPaxos().getTimeoutMicros(), now))))
                             .whenComplete(answer::ofPaxos);
-                case EXECUTE -> {
-                    if (lateNanos > Requests.Execute.LATE_NANOS) {
-                        answer.late(lateNanos);
-                    } else {
-                        execute(
-                                call.getExecute(),
-                                limits.deadline(call.getExecute().getTimeoutMicros(), now),
-                                answer);
-                    }
-                }
-                case HOME -> {
-                    if (lateNanos > Requests.Execute.LATE_NANOS) {
-                        answer.late(lateNanos);
-                    } else {
-                        HomeCallCodec.decode(
-                                        call.getHome(),
-                                        limits.deadline(call.getHome().getTimeoutMicros(), now))
-                                .runAt(storage)
-                                .whenComplete(answer::ofHome);
-                    }
-                }
+                case EXECUTE ->
+                    execute(call.getExecute(), limits.deadline(call.getExecute().getTimeoutMicros(), now), answer);
+                case HOME ->
+                    HomeCallCodec.decode(
+                                    call.getHome(),
+                                    limits.deadline(call.getHome().getTimeoutMicros(), now))
+                            .runAt(storage)
+                            .whenComplete(answer::ofHome);
+                case BATCH ->
+                    BatchCallCodec.decode(
+                                    call.getBatch(),
+                                    limits.deadline(call.getBatch().getTimeoutMicros(), now))
+                            .runAt(storage)
+                            .whenComplete(answer::ofBatch);
                 case MUTATE -> {
                     Requests.Mutate mutation = StorageRequestCodec.decode(
                             call.getMutate(), limits.deadline(call.getMutate().getTimeoutMicros(), now));

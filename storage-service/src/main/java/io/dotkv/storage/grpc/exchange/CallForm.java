@@ -4,6 +4,7 @@ import io.dotkv.kernel.Row;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.proto.storage.v1.Call;
 import io.dotkv.proto.storage.v1.Reply;
+import io.dotkv.storage.api.BatchCall;
 import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.HomeCall;
@@ -11,6 +12,7 @@ import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.strict.PaxosCall;
 import io.dotkv.storage.api.strict.PaxosReply;
+import io.dotkv.storage.grpc.codec.BatchCallCodec;
 import io.dotkv.storage.grpc.codec.CommandCodec;
 import io.dotkv.storage.grpc.codec.HomeCallCodec;
 import io.dotkv.storage.grpc.codec.PaxosCodec;
@@ -84,6 +86,15 @@ record CallForm<Q, T>(
                 (reply, home) -> reply.hasExecuted()
                         ? HomeVerbs.decode(reply.getExecuted(), home)
                         : HomeCallCodec.decode(reply.getHome(), home),
+                _ -> false,
+                null);
+    }
+
+    static <R> CallForm<BatchCall<R>, R> batch() {
+        return new CallForm<>(
+                (call, batch, now, _) -> call.setBatch(BatchCallCodec.encode(batch, now)),
+                Reply::hasBatch,
+                (reply, batch) -> BatchCallCodec.decode(reply.getBatch(), batch),
                 _ -> false,
                 null);
     }

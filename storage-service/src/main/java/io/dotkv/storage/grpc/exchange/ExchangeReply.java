@@ -4,6 +4,7 @@ import io.dotkv.commands.KeyRequest;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.trace.Span;
+import io.dotkv.proto.storage.v1.CallBatchResponse;
 import io.dotkv.proto.storage.v1.CallHomeResponse;
 import io.dotkv.proto.storage.v1.Lost;
 import io.dotkv.proto.storage.v1.Reply;
@@ -76,6 +77,18 @@ final class ExchangeReply {
                 outcome,
                 failure,
                 (reply, done) -> reply.orLost(reply().setHome(done).build()));
+    }
+
+    /** Such an answer needs no room: it shares its bytes with the storage, and losing it would cost a recovery. */
+    void ofBatch(@Nullable Outcome<CallBatchResponse.Builder> outcome, @Nullable Throwable failure) {
+        answer(outcome, failure, (_, done) -> {
+            Reply reply = reply().setBatch(done).build();
+            if (reply.getSerializedSize() <= stream.maxReplyBytes()) {
+                last(reply);
+            } else {
+                lost("the answer has " + reply.getSerializedSize() + " bytes, which is too much for a message");
+            }
+        });
     }
 
     void ofExecute(

@@ -7,6 +7,7 @@ import io.dotkv.kernel.trace.TraceContext;
 import io.dotkv.proto.storage.v1.Call;
 import io.dotkv.proto.storage.v1.ExchangeRequest;
 import io.dotkv.proto.storage.v1.Reply;
+import io.dotkv.storage.api.BatchCall;
 import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.HomeCall;
@@ -84,6 +85,10 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
 
     public static <R> SingleCall<?, R> home(HomeCall<R> request) {
         return new SingleCall<>(CallForm.<R>home(), request, request.deadlineNanos());
+    }
+
+    public static <R> SingleCall<?, R> batch(BatchCall<R> request) {
+        return new SingleCall<>(CallForm.<R>batch(), request, request.deadlineNanos());
     }
 
     final long deadlineNanos() {
@@ -188,7 +193,7 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
             case ASSIGNED -> assigned(reply);
             case REFUSAL -> refuse(StorageAnswerCodec.decode(reply.getRefusal()));
             case LOST -> unknown(reply.getLost().getDetail());
-            case ROW, PAXOS, EXECUTED, HOME, DURABLE, ANSWER_NOT_SET -> done(reply);
+            case ROW, PAXOS, EXECUTED, HOME, BATCH, DURABLE, ANSWER_NOT_SET -> done(reply);
         }
     }
 

@@ -69,8 +69,7 @@ public final class HomeVerbs {
         return !Feature.TYPED_CALLS.isIn(format)
                 || call instanceof HomeCall.Confirmed
                 || call instanceof HomeCall.AwaitConfirmed
-                || call instanceof HomeCall.FetchUnconfirmed
-                || call instanceof HomeCall.Drain;
+                || call instanceof HomeCall.FetchUnconfirmed;
     }
 
     public static ExecuteRequest encode(HomeCall<?> call, long nowNanos) {
