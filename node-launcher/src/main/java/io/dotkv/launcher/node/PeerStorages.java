@@ -109,7 +109,8 @@ final class PeerStorages implements StorageDirectory, AutoCloseable {
                 connections.stream()
                         .map(each -> new ExchangeRoutes.Route(each.channel(), ports.apply(each.loop())))
                         .toList(),
-                () -> partitioning);
+                () -> partitioning,
+                true);
         return new Client(name, connections.getFirst().channel(), new RemoteStorage(name, routes, settings));
     }
 

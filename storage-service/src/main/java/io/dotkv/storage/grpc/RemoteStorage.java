@@ -98,10 +98,7 @@ public final class RemoteStorage implements Storage {
                         .answer());
             case HomeCall<R> it ->
                 links.send(HomeCallCodec.keyOf(it), PendingCall.home(it)).answer();
-            case BatchCall.CommitProgram it ->
-                it.answeredBy(
-                        links.send(it.program().key(), PendingCall.batch(it)).answer());
-            case BatchCall<R> it -> links.sendPacked(PendingCall.batch(it)).answer();
+            case BatchCall<R> it -> links.sendBatch(it).answer();
             case Requests.Assume it ->
                 changing(
                         it,

@@ -4,8 +4,10 @@ import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.system.SystemClock;
 import io.dotkv.kernel.system.ThreadScheduler;
 import io.dotkv.kernel.testkit.Until;
+import io.dotkv.storage.api.Partitioning;
 import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.grpc.exchange.ExchangePorts;
+import io.dotkv.storage.grpc.exchange.ExchangeRoutes;
 import io.dotkv.storage.grpc.exchange.ExchangeSettings;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
@@ -19,6 +21,7 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** A storage service and a client of it over a real socket, with event loops and time as in production. */
@@ -41,10 +44,15 @@ final class Loopback implements AutoCloseable {
                         InetAddress.getLoopbackAddress().getHostAddress(), port)
                 .channelType(NioSocketChannel.class)
                 .eventLoopGroup(clientLoop)
+                .maxInboundMessageSize(ExchangeSettings.defaults().batches().maxMessageBytes())
                 .directExecutor()
                 .usePlaintext()
                 .build();
-        remote = new RemoteStorage("peer", channel, ports(clientLoop), ExchangeSettings.defaults());
+        var route = new ExchangeRoutes.Route(channel, ports(clientLoop));
+        remote = new RemoteStorage(
+                "peer",
+                new ExchangeRoutes(List.of(route), () -> new Partitioning(1), true),
+                ExchangeSettings.defaults());
         Until.isTrue("the stream stands", remote::isReachable);
     }
 
@@ -53,6 +61,7 @@ final class Loopback implements AutoCloseable {
                 .channelType(NioServerSocketChannel.class)
                 .bossEventLoopGroup(serverLoop)
                 .workerEventLoopGroup(serverLoop)
+                .maxInboundMessageSize(ExchangeSettings.defaults().batches().maxMessageBytes())
                 .directExecutor()
                 .addService(InProcess.service(storage, ports(serverLoop), ExchangeSettings.defaults()))
                 .build()

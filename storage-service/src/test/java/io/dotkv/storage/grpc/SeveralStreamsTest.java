@@ -35,7 +35,8 @@ class SeveralStreamsTest {
                     Stream.of(even, odd)
                             .map(each -> new ExchangeRoutes.Route(each.channel, even.ports()))
                             .toList(),
-                    () -> PARTITIONS),
+                    () -> PARTITIONS,
+                    false),
             even.settings);
 
     @BeforeEach

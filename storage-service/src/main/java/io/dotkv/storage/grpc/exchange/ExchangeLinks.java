@@ -2,6 +2,7 @@ package io.dotkv.storage.grpc.exchange;
 
 import io.dotkv.commands.KeyRequest;
 import io.dotkv.kernel.Key;
+import io.dotkv.storage.api.BatchCall;
 import io.dotkv.storage.api.Partitioning;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * must not overtake a delta for another of their keys, whose write a quorum of other replicas may have acknowledged. So
  * the commands wait for the answers to such deltas.
  *
+ * <p>The calls that decide batches have a stream of their own. A server stops reading a stream that has too many calls
+ * in work, and commands and reads stay in work until a batch is decided.
+ *
  * <p>Any thread.
  */
 public final class ExchangeLinks {
@@ -28,6 +33,8 @@ public final class ExchangeLinks {
     private static final Partitioning SLOTS = new Partitioning(8192);
 
     private final List<ExchangeLink> links;
+    private final ExchangeLink ofBatches;
+    private final List<ExchangeLink> allLinks;
     private final Supplier<Partitioning> partitioning;
     private final ExchangePorts ports;
     /**
@@ -44,7 +51,12 @@ public final class ExchangeLinks {
         partitioning = routes.partitioning();
         ports = routes.connections().getFirst().ports();
         unanswered = new AtomicReferenceArray<>(links.size() > 1 ? links.size() * SLOTS.partitions() : 0);
-        links.forEach(ExchangeLink::start);
+        ofBatches = routes.hasBatchStream()
+                ? new ExchangeLink(peer, routes.connections().getFirst().channel(), ports, settings)
+                : links.getFirst();
+        allLinks =
+                Stream.concat(links.stream(), Stream.of(ofBatches)).distinct().toList();
+        allLinks.forEach(ExchangeLink::start);
     }
 
     public <C extends PendingCall> C send(Key key, C call) {
@@ -68,6 +80,16 @@ public final class ExchangeLinks {
     /** Sends a call with the deltas of several partitions, and returns it. All such calls arrive in order. */
     public <C extends PendingCall> C sendPacked(C call) {
         links.getFirst().send(call);
+        return call;
+    }
+
+    /** Sends a call about batches. Those that wait for no decision themselves arrive in order. */
+    public <R> SingleCall<?, R> sendBatch(BatchCall<R> request) {
+        SingleCall<?, R> call = PendingCall.batch(request);
+        if (request instanceof BatchCall.CommitProgram commit) {
+            return send(commit.program().key(), call);
+        }
+        (request instanceof BatchCall.FindReceipt ? links.getFirst() : ofBatches).send(call);
         return call;
     }
 
@@ -135,8 +157,8 @@ public final class ExchangeLinks {
 
     /** Every request calls this method, so it must not allocate. */
     private boolean all(Predicate<ExchangeLink> holds) {
-        for (int index = 0; index < links.size(); index++) {
-            if (!holds.test(links.get(index))) {
+        for (int index = 0; index < allLinks.size(); index++) {
+            if (!holds.test(allLinks.get(index))) {
                 return false;
             }
         }
@@ -145,10 +167,10 @@ public final class ExchangeLinks {
 
     /** All streams together send heartbeats no more often than this while no call waits. */
     public void probeWhenIdleEvery(Duration interval) {
-        links.forEach(link -> link.probeWhenIdleEvery(interval.multipliedBy(links.size())));
+        allLinks.forEach(link -> link.probeWhenIdleEvery(interval.multipliedBy(allLinks.size())));
     }
 
     public void close() {
-        links.forEach(ExchangeLink::close);
+        allLinks.forEach(ExchangeLink::close);
     }
 }

@@ -10,8 +10,9 @@ import java.util.function.Supplier;
  *
  * @param connections at least one. The first also carries all calls outside the streams
  * @param partitioning that of the cluster, by which the calls are divided among the streams
+ * @param hasBatchStream whether the first connection carries a further stream, for the calls that decide batches
  */
-public record ExchangeRoutes(List<Route> connections, Supplier<Partitioning> partitioning) {
+public record ExchangeRoutes(List<Route> connections, Supplier<Partitioning> partitioning, boolean hasBatchStream) {
     private static final int MAX_STREAMS = 4;
 
     /** @param ports whose sender is the event loop of the channel */
@@ -19,7 +20,7 @@ public record ExchangeRoutes(List<Route> connections, Supplier<Partitioning> par
 
     /** One stream for all calls. */
     public static ExchangeRoutes of(Channel channel, ExchangePorts ports) {
-        return new ExchangeRoutes(List.of(new Route(channel, ports)), () -> new Partitioning(1));
+        return new ExchangeRoutes(List.of(new Route(channel, ports)), () -> new Partitioning(1), false);
     }
 
     /** How many streams to each peer give each event loop about one, when as many come in as go out. */

@@ -28,6 +28,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +52,9 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
     private final PendingCalls pending;
     private final Queue<PendingCall> unsent = new ConcurrentLinkedQueue<>();
     private final AtomicLong unsentBytes = new AtomicLong();
+    /** One queued call about batches that does not count in {@link #unsentBytes}. A batch can exceed the bound alone. */
+    private final AtomicReference<@Nullable PendingCall> uncounted = new AtomicReference<>();
+
     private final Queue<Long> givenUp = new ConcurrentLinkedQueue<>();
     private final SerialTask drain;
     private final long createdNanos;
@@ -156,7 +160,10 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
             return;
         }
         long waiting = unsentBytes.getAndAdd(bytes);
-        if (waiting > 0 && waiting + bytes > settings.inFlight().bytes()) {
+        boolean exceeds = waiting + bytes > settings.inFlight().bytes();
+        if (exceeds && call.isAboutBatches() && uncounted.compareAndSet(null, call)) {
+            unsentBytes.addAndGet(-bytes);
+        } else if (exceeds && waiting > 0) {
             unsentBytes.addAndGet(-bytes);
             abandon(call, Refusal.Reason.OVERLOADED, "too many bytes are queued for the storage at " + peer);
             return;
@@ -287,7 +294,7 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
                 break;
             }
             unsent.remove();
-            freedBytes += size;
+            freedBytes += dequeued(call);
             call.handOver(Math.min(madeNanos, call.preparedNanos()));
             if (pending.contains(call)) {
                 bytes += size;
@@ -308,10 +315,15 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
                 .build();
     }
 
+    /** Returns how many bytes a call has counted for in the queue. */
+    private int dequeued(PendingCall call) {
+        return call.isAboutBatches() && uncounted.compareAndSet(call, null) ? 0 : call.size();
+    }
+
     private boolean dropIfEnded(PendingCall call) {
         boolean ended = !pending.contains(call);
         if (ended) {
-            unsentBytes.addAndGet(-call.size());
+            unsentBytes.addAndGet(-dequeued(call));
         }
         return ended;
     }

@@ -87,7 +87,7 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
         return new SingleCall<>(CallForm.<R>home(), request, request.deadlineNanos());
     }
 
-    public static <R> SingleCall<?, R> batch(BatchCall<R> request) {
+    static <R> SingleCall<?, R> batch(BatchCall<R> request) {
         return new SingleCall<>(CallForm.<R>batch(), request, request.deadlineNanos());
     }
 
@@ -132,6 +132,11 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
     /** Whether the peer is to be told now that nobody waits for the call any more. True at most once. */
     boolean turnsGivenUp() {
         return false;
+    }
+
+    /** Whether the call is about batches. Only while it is encoded and not yet sent. */
+    final boolean isAboutBatches() {
+        return message != null && message.hasBatch();
     }
 
     final int size() {
