@@ -45,6 +45,17 @@ public final class JoinAdmission {
         checkRival(theirs.sender());
         checkDeparted(theirs.sender());
         checkFormat(theirs.sender());
+        checkBatches(theirs.sender());
+    }
+
+    /** Refuses a node that would switch batches off, and would copy partitions without their terms. */
+    private void checkBatches(Member sender) {
+        if (!Feature.BATCHES.isIn(sender.format()) && table.allHave(Feature.BATCHES)) {
+            throw new PeerRefusedException(
+                    Reason.DEPARTED,
+                    "the cluster commits commands in batches, which the release of node " + sender.node()
+                            + " does not know. Upgrade that node");
+        }
     }
 
     /**

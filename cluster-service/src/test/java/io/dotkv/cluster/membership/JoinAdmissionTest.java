@@ -32,9 +32,24 @@ class JoinAdmissionTest {
     }
 
     @Test
-    void anUpgradedClusterAdmitsTheLastReleaseAndNoOlderOne() {
+    void aClusterThatCommitsInBatchesAdmitsNoNodeWithoutThem() {
         table.put(member("a", Feature.CURRENT_FORMAT));
-        table.learn(Agreement.of(States.formedBy("a")));
+        table.learn(Agreement.of(States.formedBy("a", "c")));
+        assertThatCode(() -> admit(member("c", 7)))
+                .as("a member of unknown format")
+                .doesNotThrowAnyException();
+
+        table.put(member("c", Feature.CURRENT_FORMAT));
+
+        admit(member("b", Feature.CURRENT_FORMAT));
+        assertThatThrownBy(() -> admit(member("b", 7))).hasMessageContaining("Upgrade that node");
+    }
+
+    @Test
+    void aMixedClusterAdmitsTheLastReleaseAndNoOlderOne() {
+        table.put(member("a", Feature.CURRENT_FORMAT));
+        table.put(member("c", Feature.OLDEST_FORMAT));
+        table.learn(Agreement.of(States.formedBy("a", "c")));
 
         admit(member("b", Feature.OLDEST_FORMAT));
 
