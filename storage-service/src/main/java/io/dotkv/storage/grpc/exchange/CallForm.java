@@ -95,7 +95,11 @@ record CallForm<Q, T>(
                 (call, batch, now, _) -> call.setBatch(BatchCallCodec.encode(batch, now)),
                 Reply::hasBatch,
                 (reply, batch) -> BatchCallCodec.decode(reply.getBatch(), batch),
-                _ -> false,
+                // A batch that waited on a dead connection would hold up its keys until the deadline.
+                batch -> batch instanceof BatchCall.Replicate
+                        || batch instanceof BatchCall.Fetch
+                        || batch instanceof BatchCall.ListHeld
+                        || batch instanceof BatchCall.FindReceipt,
                 null);
     }
 

@@ -3,6 +3,7 @@ package io.dotkv.storage.grpc.exchange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.testkit.Seeds;
+import io.dotkv.storage.api.BatchCall;
 import io.dotkv.storage.grpc.Messages;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -65,6 +66,17 @@ class PendingCallsTest {
         assertThat(calls.take(call)).isTrue();
         assertThat(calls.take(call)).isFalse();
         assertThat(calls.count()).isZero();
+    }
+
+    @Test
+    void newsOfBatchesAreSentAgainOnAnotherStreamAndATakeIsNot() {
+        PendingCall news = PendingCall.batch(new BatchCall.Replicate(1, null, List.of(), List.of(), true, 9));
+        PendingCall take = PendingCall.batch(new BatchCall.Take(true, 9));
+        news.handOver(0);
+        take.handOver(0);
+
+        assertThat(news.moved()).isNotNull();
+        assertThat(take.moved()).isNull();
     }
 
     private static PendingCall call(long deadlineNanos) {
