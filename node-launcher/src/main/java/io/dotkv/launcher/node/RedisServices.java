@@ -1,5 +1,7 @@
 package io.dotkv.launcher.node;
 
+import io.dotkv.kernel.Feature;
+import io.dotkv.redis.blocking.PendingPops;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.net.HostPort;
 import io.dotkv.redis.blocking.UnconfirmedPops;
@@ -77,6 +79,7 @@ final class RedisServices {
     private final LocalShard shard;
     private final SettingsRegister register;
     private final ProgramHost host;
+    private final PendingPops pending;
     private final @Nullable UnconfirmedPops unconfirmed;
     private final RunningScripts scripts = new RunningScripts();
     private volatile @Nullable SidePort listening;
@@ -103,8 +106,19 @@ final class RedisServices {
         Databases databases = new Databases(api, ports.clock(), ports.random(), ofDatabases, listeners);
         databases.home(Objects.requireNonNull(layers.replication()).home());
         databases.onProgram(layers.spans()::ran);
-        this.unconfirmed =
-                choice.redelivering().isEmpty() ? null : unconfirmedPops(layers, ports, ofDatabases, listeners);
+        LocalReplication layer = Objects.requireNonNull(layers.replication());
+        // The node ends and undoes pops in no user's name, so it needs a client API that checks no roles.
+        Databases unchecked = new Databases(
+                new LocalClientApi(layer, ports.clock()), ports.clock(), ports.random(), ofDatabases, listeners);
+        this.pending = new PendingPops(
+                layer,
+                unchecked,
+                new PendingPops.Members(settings.name(), layer::view, () -> layer.supports(Feature.BATCHES)),
+                ports.scheduler(),
+                ports.random());
+        this.unconfirmed = choice.redelivering().isEmpty()
+                ? null
+                : new UnconfirmedPops(layer, unchecked, choice.redelivering(), ports.scheduler(), ports.random());
         Observation observation = new Observation(layers.bus(), settings.memory());
         LocalStorage storage = layers.storage();
         Sessions sessions = new Sessions(
@@ -147,7 +161,7 @@ final class RedisServices {
                 () -> listening != null && facts.isServing().getAsBoolean());
         layers.programService().serve(host);
         layers.transferService().serve(new SessionLibraryLoader(sessions, ports::loopHere));
-        DataCommands.addTo(sessions, lines, unconfirmed, layers.bus().bookmarks(), layers::replicas);
+        DataCommands.addTo(sessions, lines, pending, unconfirmed, layers.bus().bookmarks(), layers::replicas);
 
         new PubSubCommands(layers.bus(), settings.memory().inboxBytes()).addTo(commands);
 
@@ -182,19 +196,6 @@ final class RedisServices {
                 ports.security().vouchers(),
                 lua,
                 layers.bus());
-    }
-
-    /**
-     * With {@code --redis-redeliver}, a blocking pop is <i>unconfirmed</i> until its client sends a further command. If
-     * the connection ends before that, the node pushes the elements back into their key. The node does this in no
-     * user's name, so it needs a client API that checks no roles.
-     */
-    private UnconfirmedPops unconfirmedPops(
-            Layers layers, Ports ports, DatabaseSettings settings, Databases.Listeners listeners) {
-        LocalReplication layer = Objects.requireNonNull(layers.replication());
-        ClientApi own = new LocalClientApi(layer, ports.clock());
-        Databases databases = new Databases(own, ports.clock(), ports.random(), settings, listeners);
-        return new UnconfirmedPops(layer, databases, choice.redelivering(), ports.scheduler(), ports.random());
     }
 
     private static NodeFacts.Disk diskOf(NodeSettings.StorageChoice storage) {
@@ -261,6 +262,7 @@ final class RedisServices {
         if (choice.runsScripts()) {
             ScriptCommands.warnIfUnavailable();
         }
+        pending.start();
         if (unconfirmed != null) {
             unconfirmed.start();
         }
@@ -317,6 +319,7 @@ final class RedisServices {
             Thread.currentThread().interrupt();
         }
         var _ = port.abort();
+        pending.stop().completeOnTimeout(null, FINISH_MILLIS, TimeUnit.MILLISECONDS).join();
         if (unconfirmed != null) {
             unconfirmed.stop();
         }

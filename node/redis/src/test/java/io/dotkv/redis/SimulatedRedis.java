@@ -1,5 +1,8 @@
 package io.dotkv.redis;
 
+import java.util.HashSet;
+import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.redis.blocking.PendingPops;
 import io.dotkv.bus.Bus;
 import io.dotkv.bus.BusPorts;
 import io.dotkv.bus.FarMembers;
@@ -93,6 +96,10 @@ public final class SimulatedRedis implements AutoCloseable {
     private final int[] operations = new int[NAMES.size()];
     private final Set<Integer> redelivering;
     private final List<UnconfirmedPops> unconfirmed = new ArrayList<>();
+    private final List<PendingPops> pending = new ArrayList<>();
+    private final Set<String> dead = new HashSet<>();
+    private boolean isUpgraded = true;
+    private boolean losesNextAnswer;
     private int commits;
     private boolean areBusesStalled;
     private boolean losesNextCommit;
@@ -224,9 +231,49 @@ public final class SimulatedRedis implements AutoCloseable {
         time.runFor(2 * SECOND);
     }
 
-    /** The node renews its lease on unconfirmed pops no more, as after a crash. */
+    /** The node renews its lease on unconfirmed pops no more, and the others take it for dead, as after a crash. */
     public void endLease(int node) {
         unconfirmed.get(node).stop();
+        takeForDead(node, true);
+    }
+
+    /** Sets what the sweeps of pending pops believe of a node. */
+    public void takeForDead(int node, boolean isDead) {
+        var _ = isDead ? dead.add(NAMES.get(node)) : dead.remove(NAMES.get(node));
+    }
+
+    /** A new process of the node sweeps the pending pops. */
+    public void restartSweeps(int node) {
+        var _ = pending.get(node).stop();
+        var _ = startPendingPops(node, nodes.get(node).databases());
+    }
+
+    /** From now on, blocking pops work as they do beside a member of the last release. */
+    public void popAsInAMixedCluster() {
+        isUpgraded = false;
+    }
+
+    /** The next operation with commands runs, and has an unknown outcome. */
+    public void loseNextAnswerOfCommands() {
+        losesNextAnswer = true;
+    }
+
+    private PendingPops startPendingPops(int node, Databases databases) {
+        PendingPops.Members members = new PendingPops.Members(
+                new NodeId(NAMES.get(node)),
+                () -> replicas.layer(node).view().map(this::withoutDead),
+                () -> isUpgraded);
+        PendingPops pops = new PendingPops(replicas.layer(node), databases, members, time, new SeededRandom(pending.size()));
+        pops.start();
+        return pops;
+    }
+
+    private ClusterView withoutDead(ClusterView view) {
+        return new ClusterView(
+                view.self(),
+                view.expect(),
+                view.agreement(),
+                view.members().stream().filter(each -> !dead.contains(each.node().name())).toList());
     }
 
     private Sessions newSessions(int node, Bus bus) {
@@ -246,7 +293,8 @@ public final class SimulatedRedis implements AutoCloseable {
             pops.start();
             unconfirmed.add(pops);
         }
-        DataCommands.addTo(sessions, lines, pops, bus.bookmarks(), NAMES::size);
+        pending.add(startPendingPops(node, sessions.databases()));
+        DataCommands.addTo(sessions, lines, pending.getLast(), pops, bus.bookmarks(), NAMES::size);
         new PubSubCommands(bus, 1 << 20).addTo(sessions.commands());
         sessions.commands().add(CommandSpec.local("ping", 1, Handler.immediate((_, _) -> new Reply.Status("PONG"))));
         sessions.commands()
@@ -293,6 +341,11 @@ public final class SimulatedRedis implements AutoCloseable {
                     answerDelay = Duration.ZERO;
                     return api.execute(context, operation)
                             .thenApplyAsync(result -> result, task -> time.schedule(task, nanos));
+                }
+                if (operation instanceof RunCommands && losesNextAnswer) {
+                    losesNextAnswer = false;
+                    return api.execute(context, operation)
+                            .thenApply(_ -> new Result.Unknown<>(new Failure(Failure.Reason.DEADLINE, "No answer came.")));
                 }
                 Command first = intruder;
                 if (first != null && operation instanceof RunCommands run && hasCommand(run, isIntruded)) {

@@ -1,5 +1,6 @@
 package io.dotkv.replication.backup;
 
+import io.dotkv.kernel.collections.PopRow;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.collections.Element;
@@ -21,7 +22,7 @@ public final class SavedRows {
 
     /** Whether it is the row of a group of strict keys, a sequence or a session. */
     public static boolean isGroup(Key key) {
-        return key.isInternal() && ElementRows.ownerOf(key) == null;
+        return key.isInternal() && (ElementRows.ownerOf(key) == null || PopRow.of(key) != null);
     }
 
     /** Whether it is the row of a key that its elements follow. */

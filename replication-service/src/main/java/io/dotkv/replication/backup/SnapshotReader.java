@@ -213,7 +213,7 @@ public final class SnapshotReader {
             return CompletableFuture.failedFuture(
                     new MalformedException(rows.unreadable().getFirst()));
         }
-        if (rows.deltas().stream().anyMatch(delta -> ElementRows.ownerOf(delta.key()) != null)) {
+        if (rows.deltas().stream().anyMatch(delta -> delta.key().bytes().startsWith(ElementRows.PREFIX))) {
             hasLargeCollections = true;
         }
         List<KeyedRow> saved = rows.deltas().stream()

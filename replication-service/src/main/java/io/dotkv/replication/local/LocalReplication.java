@@ -1,5 +1,6 @@
 package io.dotkv.replication.local;
 
+import io.dotkv.kernel.Feature;
 import io.dotkv.cluster.api.Cluster;
 import io.dotkv.cluster.api.ClusterMessages;
 import io.dotkv.cluster.api.ClusterView;
@@ -107,7 +108,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
     private final SelfCheck check;
     private final RegionLinks links;
     private final Subscription watch;
-    private @Nullable ClusterView newestView;
+    private volatile @Nullable ClusterView newestView;
     private volatile @Nullable Topology topology;
     private volatile @Nullable Failure unfinishedUpgrade;
 
@@ -240,6 +241,17 @@ public final class LocalReplication implements Replication, AutoCloseable {
 
     public LocalHome home() {
         return home;
+    }
+
+    /** Whether all members are known to have a feature. */
+    public boolean supports(Feature feature) {
+        Topology current = topology;
+        return current != null && current.supports(feature);
+    }
+
+    /** The newest view of the cluster that this layer has got. */
+    public Optional<ClusterView> view() {
+        return Optional.ofNullable(newestView);
     }
 
     public Backups backups() {

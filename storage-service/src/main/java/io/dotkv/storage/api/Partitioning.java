@@ -1,5 +1,6 @@
 package io.dotkv.storage.api;
 
+import io.dotkv.kernel.collections.PopRow;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
@@ -19,7 +20,7 @@ import io.dotkv.storage.api.feed.HistoryRecord;
  *   <li>By database, it is the number of the database, modulo the number of partitions.
  * </ul>
  *
- * <p>The rows of a large collection are in the partition of its key.
+ * <p>The rows of a large collection or a pending pop are in the partition of its key.
  *
  * @param partitions how many there are, a power of two
  */
@@ -47,7 +48,8 @@ public record Partitioning(int partitions, PartitionRules rules) {
             return new PartitionId(HistoryRecord.partitionOf(key) % partitions);
         }
         ElementRows collection = ElementRows.of(key);
-        Key owner = collection == null ? key : collection.owner();
+        PopRow pop = PopRow.of(key);
+        Key owner = collection != null ? collection.owner() : pop != null ? pop.owner() : key;
         return owner.isInternal() ? byHash(owner) : partitionOf(owner, DatabaseKeys.databaseOf(owner));
     }
 

@@ -331,8 +331,7 @@ public final class ReplicaWrites {
             return found.state().expired();
         }
         for (Delta part : delta.parts()) {
-            ElementRows collection = ElementRows.of(part.key());
-            Refusal refusal = collection == null || !collection.owner().equals(delta.key())
+            Refusal refusal = !delta.key().equals(ElementRows.ownerOf(part.key()))
                     ? found.state().refuse(Refusal.Reason.NOT_UNDERSTOOD, "a part of the write is of another key")
                     : refusal(found, part, placement, deadlineNanos);
             if (refusal != null) {

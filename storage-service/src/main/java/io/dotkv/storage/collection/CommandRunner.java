@@ -1,5 +1,6 @@
 package io.dotkv.storage.collection;
 
+import io.dotkv.commands.verbs.PendingPop;
 import com.google.common.primitives.Longs;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
@@ -159,17 +160,26 @@ public final class CommandRunner {
         requireUnknown(requestIdOf(command, attempt), key, attempt);
         Edit edit = new Edit();
         StoredKey state = open(key, attempt);
+        Key popKey = PendingPop.rowOf(command);
+        Row popRow = popKey == null ? Row.EMPTY : ports.row(popKey);
+        boolean isPending = !popRow.leaves().isEmpty();
         try {
             Reply reply;
             try (state) {
                 reply = replyOf(
-                        command,
+                        isPending ? PendingPop.with(command, popRow.leaves().getFirst().payload()) : command,
                         new Slot(
                                 state, edit, attempt.nowMillis, attempt.id, maxValueBytes, Slot.writerOf(attempt.own)));
             }
             if (command.verb().equals(Verbs.VERSION) && reply instanceof Reply.Bulk(Bytes version)) {
                 long stamp = ports.rows().staging().stamps().of(key, attempt.id.high());
                 reply = Reply.of(version.concat(Bytes.wrap(Longs.toByteArray(stamp))));
+            }
+            if (popKey != null && isPending && edit.isEmpty() && endsPop(command, reply)) {
+                // The queue gets no event, which would end a WATCH of it.
+                String requestId = requestIdOf(command, attempt);
+                Delta delta = new Change(command, state, edit, attempt).writeOf(popKey, popRow).stageSmallDelete(requestId);
+                return Execution.staged(reply, Executed.Effect.NONE, delta, requestId);
             }
             if (reply instanceof Reply.Failed || edit.isEmpty()) {
                 return attempt.isRepeatedByHome()
@@ -181,7 +191,7 @@ public final class CommandRunner {
             }
             return renewsTooLate(edit, state, attempt)
                     ? stage(command, attempt.atPresent())
-                    : new Change(command, state, edit, attempt).stage(reply);
+                    : new Change(command, state, edit, attempt).stage(reply, popRow);
         } catch (CommandException e) {
             return Execution.unchanged(e.reply());
         } catch (LargeCollection.StaleIndexException e) {
@@ -189,6 +199,10 @@ public final class CommandRunner {
             ports.indexes().touched(e.index);
             throw beingCounted();
         }
+    }
+
+    private static boolean endsPop(Command command, Reply reply) {
+        return PendingPop.isEndedBy(command) && !(reply instanceof Reply.Failed);
     }
 
     private static boolean setsString(Command command) {
@@ -342,10 +356,14 @@ public final class CommandRunner {
          */
         private final boolean drainsStream;
 
+        /** The row of the pending pop that the command begins or ends. It only moves elements, and needs no room. */
+        private final @Nullable Key popKey;
+
         private String requestId;
 
         Change(Command command, StoredKey state, Edit edit, Attempt attempt) {
             this.key = command.key();
+            this.popKey = PendingPop.rowOf(command);
             this.state = state;
             this.edit = edit;
             this.attempt = attempt;
@@ -353,11 +371,11 @@ public final class CommandRunner {
             this.requestId = requestIdOf(command, attempt);
         }
 
-        Execution stage(Reply reply) {
+        Execution stage(Reply reply, Row popRow) {
             boolean adds = edit.kind() == Kind.STRING
                     || edit.elements().sequencedValues().stream()
                             .anyMatch(each -> !(each instanceof Edit.Remove || each instanceof Edit.Expire));
-            if (adds && !attempt.mayAdd && !drainsStream) {
+            if (adds && !attempt.mayAdd && !drainsStream && popKey == null) {
                 throw new NotServedException(Refusal.Reason.OVERLOADED, Refusal.Cause.STORAGE_FULL, Room.FULL);
             }
             Delta plain = plainPut();
@@ -366,7 +384,7 @@ public final class CommandRunner {
             }
             EditPlanner.check(key, edit);
             boolean existed = !adds && state.kind() != null;
-            Delta delta = planned();
+            Delta delta = planned(reply, popRow);
             if (delta == null) {
                 return Execution.unchanged(reply);
             }
@@ -417,11 +435,8 @@ public final class CommandRunner {
                     .delta();
         }
 
-        private @Nullable Delta planned() {
-            StringPlanner strings = new StringPlanner(
-                    state, edit, maxValueBytes, ports.history().keeps(key), attempt.mode.mayBeRetry());
-            strings.preferWholeValue();
-            KeyWrite write = new KeyWrite(
+        KeyWrite writeOf(Key written, Row before) {
+            return new KeyWrite(
                     ports,
                     new KeyWrite.Writer(
                             attempt.own,
@@ -429,9 +444,20 @@ public final class CommandRunner {
                             attempt.nowMillis,
                             ownAttempt(),
                             attempt.mode.has(Requests.Execute.Option.MAY_LACK_EXPIRY)),
-                    key,
-                    state.row());
-            if (edit.onlyClears() && !LargeCollections.hasHead(state.row())) {
+                    written,
+                    before);
+        }
+
+        private @Nullable Delta planned(Reply reply, Row popRow) {
+            StringPlanner strings = new StringPlanner(
+                    state, edit, maxValueBytes, ports.history().keeps(key), attempt.mode.mayBeRetry());
+            strings.preferWholeValue();
+            KeyWrite write = writeOf(key, state.row());
+            if (popKey != null && reply instanceof Reply.Bulk(Bytes taken)) {
+                write.pendingPop(popKey, popRow).putString(taken, true, 0);
+            } else if (popKey != null) {
+                write.pendingPop(popKey, popRow).remove(_ -> true);
+            } else if (edit.onlyClears() && !LargeCollections.hasHead(state.row())) {
                 return write.stageSmallDelete(requestId);
             }
             new EditPlanner(state, edit, write).plan(strings);

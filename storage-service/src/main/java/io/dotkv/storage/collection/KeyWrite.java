@@ -247,6 +247,11 @@ final class KeyWrite {
         return part.edit;
     }
 
+    /** The changes of the row of a pending pop. */
+    RowEdit pendingPop(Key row, Row before) {
+        return elements.computeIfAbsent(row, _ -> new Part(row, before, new RowEdit())).edit;
+    }
+
     private Part part(Kind kind, Bytes name) {
         ports.indexes().step();
         return elements.computeIfAbsent(touch(kind).index.rowKey(Element.digestOf(name)), key -> {
@@ -295,7 +300,7 @@ final class KeyWrite {
 
     /** Whether the write changes only the row of the key. */
     boolean isInline() {
-        return touched.isEmpty();
+        return touched.isEmpty() && elements.isEmpty();
     }
 
     /** Checks each row as it would be, without staging anything. */

@@ -1,5 +1,6 @@
 package io.dotkv.storage.local;
 
+import io.dotkv.kernel.collections.PopRow;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
@@ -222,7 +223,7 @@ final class RoomCheck {
         List<Leaf> replaced = covered(stored, delta.context());
         return !replaced.isEmpty()
                 && delta.history().isEmpty()
-                && delta.parts().stream().allMatch(RoomCheck::onlyRemoves)
+                && delta.parts().stream().allMatch(part -> onlyRemoves(part) || PopRow.of(part.key()) != null)
                 && Leaf.sizeBytes(delta.leaves()) - Leaf.sizeBytes(replaced) <= RECORD_BYTES;
     }
 

@@ -3,7 +3,6 @@ package io.dotkv.commands.verbs;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.Behavior;
 import io.dotkv.commands.Command;
-import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.KeyEvent;
 import io.dotkv.commands.Reply;
@@ -22,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A pop in two steps, between which its reply goes to the client. The first step finds the elements to pop, as a
  * {@link Removal}, and the replica reserves them in its memory. Without the second step, they become free again.
+ * Claims serve only while some member does not know a {@link PendingPop}.
  *
  * <pre>
  * .claim TOKEN POP COUNT name...    replies with the Removal that the pop would make, and skips the named elements
@@ -135,13 +135,7 @@ public record Claim(Bytes token, Bytes pop, Removal removal) {
     }
 
     private static Verb popIn(List<Bytes> words) {
-        Verb pop = Verbs.find(Argument.shown(words.get(POP_AT)));
-        if (pop == null
-                || !List.of(Verbs.LPOP, Verbs.RPOP, Verbs.ZPOPMIN, Verbs.ZPOPMAX)
-                        .contains(pop)) {
-            throw CommandException.syntax();
-        }
-        return pop;
+        return PendingPop.popNamed(words.get(POP_AT));
     }
 
     private static Reply take(List<Bytes> words, Slot slot) {

@@ -65,6 +65,7 @@ public final class Verbs {
                         GeoVerbs.ALL,
                         ObjectVerbs.ALL,
                         List.of(Removal.PLAN, Removal.REMOVE, Claim.TAKE, Claim.END),
+                        List.of(PendingPop.TAKE, PendingPop.DONE, PendingPop.UNDO),
                         StreamVerbs.ALL,
                         StreamGroupVerbs.ALL,
                         StreamPendingVerbs.ALL,
@@ -138,7 +139,8 @@ public final class Verbs {
     public static final Verb ZREVRANK = named("zrevrank");
 
     /** The features of the verbs that the last release lacks, by name. */
-    private static final Map<String, Feature> NEW_VERBS = Map.of();
+    private static final Map<String, Feature> NEW_VERBS =
+            Map.of(".poptake", Feature.BATCHES, ".popdone", Feature.BATCHES, ".popundo", Feature.BATCHES);
 
     private Verbs() {}
 

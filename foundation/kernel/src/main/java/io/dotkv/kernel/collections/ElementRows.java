@@ -57,11 +57,15 @@ public record ElementRows(Key owner, Kind kind) {
                 .array());
     }
 
-    /** The key of the collection of a control row, an element row or a {@link #prefixOf(Key) prefix}; else null. */
+    /**
+     * The key of the collection of a control row, an element row, a {@link PopRow} or a {@link #prefixOf(Key) prefix};
+     * else null.
+     */
     public static @Nullable Key ownerOf(Key row) {
         byte[] bytes = row.bytes().array();
         if (bytes.length <= OWNER_AT || !row.bytes().startsWith(PREFIX)) {
-            return null;
+            PopRow pop = PopRow.of(row);
+            return pop == null ? null : pop.owner();
         } else if (bytes.length == OWNER_AT + ByteBuffer.wrap(bytes).getChar(PREFIX.length())) {
             return new Key(Bytes.wrap(Arrays.copyOfRange(bytes, OWNER_AT, bytes.length)));
         }

@@ -1,5 +1,14 @@
 package io.dotkv.redis.blocking;
 
+import io.dotkv.replication.api.Consistency;
+import io.dotkv.redis.database.Keyspace;
+import io.dotkv.redis.database.Errors;
+import java.util.Objects;
+import com.google.common.primitives.Longs;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.commands.verbs.Claim;
+import io.dotkv.commands.verbs.PendingPop;
+import io.dotkv.kernel.collections.PopRow;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Key;
@@ -21,17 +30,19 @@ import org.slf4j.LoggerFactory;
 /**
  * Delivers the elements of a blocking pop to their client. Runs on the session's scheduler.
  *
- * <p>Where possible, the pop has only claimed its elements. The reply is then sent first, and the elements are removed
- * after it has left the node. If the node dies in between, the claim ends and the elements are still there. Some pops,
- * such as those in the strict database, take no claim and have removed their elements already. Removed elements are
- * pushed back if the reply does not reach the client.
+ * <p>The pop commits before its reply, and stays {@linkplain PendingPop pending} until the reply has left the node. If
+ * the connection or the node fails before that, the pop is undone.
+ *
+ * <p>Pops in the strict database, and very large ones, have no such record, so only this node can push their elements
+ * back. While some members do not know pending pops, a pop {@linkplain Claim claims} its elements, and removes them
+ * after the reply.
  */
 final class Delivery {
     private static final Logger LOG = LoggerFactory.getLogger(Delivery.class);
 
     /**
-     * The longest wait for the reply to leave the node, after which the elements are removed anyway. Other commands on
-     * the key wait for the end of a claim, so a slow client must not prolong the claim.
+     * The longest wait for the reply to leave the node, after which the client's next command begins, and claimed
+     * elements are removed anyway.
      */
     private static final long SENDING_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
@@ -41,28 +52,110 @@ final class Delivery {
     private final CommandSpec command;
     private final int database;
     private final @Nullable UnconfirmedPops unconfirmed;
+    private final @Nullable PendingPops pendingPops;
+
+    // What the last attempt has taken. At most one of them is set.
+    private @Nullable PopRow pending;
+    private @Nullable Claimed claimed;
+
+    private record Claimed(Key source, Claim claim) {}
 
     /**
      * @param unconfirmed keeps each pop until its client confirms it by a further command; null if a reply counts as
      *     arrived when it has left the node
      */
-    Delivery(Session session, CommandSpec command, @Nullable UnconfirmedPops unconfirmed) {
+    Delivery(Session session, CommandSpec command, @Nullable PendingPops pendingPops, @Nullable UnconfirmedPops unconfirmed) {
+        this.pendingPops = pendingPops;
         this.session = session;
         this.command = command;
         this.database = session.database();
         this.unconfirmed = unconfirmed != null && unconfirmed.serves(database) ? unconfirmed : null;
     }
 
+    boolean isPending() {
+        return pending != null;
+    }
+
+    boolean isClaimed() {
+        return claimed != null;
+    }
+
+    /** Runs a pop with a count, and gives its reply. An error fails the stage. */
+    CompletionStage<Reply> take(Command pop, Keyspace keyspace) {
+        abandon();
+        if (session.caller().isStrict(database)) {
+            return keyspace.require(pop);
+        }
+        return pendingPops != null && pendingPops.arePossible()
+                ? takePending(pendingPops, pop, keyspace)
+                : claim(pop, keyspace);
+    }
+
+    /** Gives up what the last attempt may have taken, because its program has failed or runs again. */
+    void abandon() {
+        if (pending != null) {
+            Objects.requireNonNull(pendingPops).abandon(pending);
+        }
+        pending = null;
+        claimed = null;
+    }
+
+    private CompletionStage<Reply> takePending(PendingPops pops, Command pop, Keyspace keyspace) {
+        PopRow row = pops.open(database, pop.key());
+        pending = row;
+        Command taking = PendingPop.take(row.token(), pop);
+        long begunNanos = session.databases().clock().monotonicNanos();
+        return keyspace.run(taking).thenCompose(first -> {
+            boolean isRepeated = needsRepeat(first, session.databases().clock().monotonicNanos() - begunNanos);
+            return (isRepeated ? keyspace.run(taking) : CompletableFuture.completedFuture(first)).thenCompose(reply -> {
+                if (reply instanceof Reply.Bulk(Bytes taken)) {
+                    return CompletableFuture.completedFuture(PendingPop.decode(taken).popped());
+                } else if (isRepeated || Reply.hasCause(reply, Reply.Cause.UNKNOWN)) {
+                    abandon();
+                } else {
+                    pops.close(row);
+                    pending = null;
+                }
+                return Reply.hasCause(reply, Reply.Cause.TOO_LONG)
+                        ? keyspace.require(pop)
+                        : CompletableFuture.completedFuture(Errors.orThrow(reply));
+            });
+        });
+    }
+
     /**
-     * Sends a reply with elements. The stage completes when the elements have been removed from their key, or have been
-     * left in it because the client has gone.
+     * A repeated pop gets its reply from the record. That recovers a lost answer of any size. It also checks a late
+     * answer, because the others may have taken this node for dead, and undone the pop. At the level {@code ONE},
+     * another replica could pop further elements under the same token.
+     */
+    private boolean needsRepeat(Reply reply, long tookNanos) {
+        return session.databases().settings().level() != Consistency.ONE
+                && (Reply.hasCause(reply, Reply.Cause.UNKNOWN)
+                        || (reply instanceof Reply.Bulk && tookNanos > PendingPops.SAFE_NANOS));
+    }
+
+    private CompletionStage<Reply> claim(Command pop, Keyspace keyspace) {
+        Command claiming = Claim.of(Bytes.wrap(Longs.toByteArray(session.caller().random().nextLong())), pop);
+        return keyspace.require(claiming).thenCompose(planned -> {
+            Claim claim = Claim.madeBy(claiming, planned);
+            if (claim == null) {
+                return keyspace.require(pop);
+            } else if (!claim.removal().names().isEmpty()) {
+                claimed = new Claimed(pop.key(), claim);
+            }
+            return CompletableFuture.completedFuture(claim.removal().reply());
+        });
+    }
+
+    /**
+     * Sends a reply with the elements that were taken last. The stage completes when the client's next command may
+     * begin, or when the elements are back in their key because the client has gone.
      *
-     * @param claimed null if the elements were removed already
      * @param undo the commands that push the elements back
      */
-    CompletionStage<?> send(Reply reply, Pop.@Nullable Claimed claimed, List<Command> undo) {
+    CompletionStage<?> send(Reply reply, List<Command> undo) {
         if (session.isClosed()) {
-            return leave(claimed, undo);
+            return pending != null ? endPending(false) : leave(claimed, undo);
         }
         session.connection().send(reply, command);
         session.connection().flush();
@@ -71,7 +164,13 @@ final class Delivery {
                 unconfirmed == null ? sent : sent.thenCompose(isSent -> isSent ? session.nextRequest() : sent);
         return atMostSendingTime(sent).thenCompose(_ -> {
             if (sent.isDone() && !sent.resultNow()) {
-                return leave(claimed, undo);
+                return pending != null ? endPending(false) : leave(claimed, undo);
+            } else if (pending != null && unconfirmed != null) {
+                return unconfirmed.counts().take(database, undo).thenAcceptAsync(
+                        counts -> endWhenConfirmed(counts, undo, arrived), session.scheduler()::execute);
+            } else if (pending != null) {
+                CompletionStage<Void> ended = sent.thenCompose(this::endPending);
+                return sent.isDone() ? ended : DONE;
             } else if (unconfirmed != null) {
                 return removeUnconfirmed(unconfirmed, claimed, undo, arrived);
             }
@@ -79,6 +178,24 @@ final class Delivery {
                 var _ = sent.thenCompose(isSent -> isSent ? DONE : leave(null, undo));
             });
         });
+    }
+
+    private CompletionStage<Void> endPending(boolean hasArrived) {
+        return Objects.requireNonNull(pendingPops).end(Objects.requireNonNull(pending), hasArrived, session.scheduler());
+    }
+
+    /** If some elements have reached the limit of {@link ReturnCounts}, only the others return, by a plain push. */
+    private void endWhenConfirmed(ReturnCounts.Taken counts, List<Command> undo, CompletionStage<Boolean> arrived) {
+        List<Command> rest = counts.undo();
+        var _ = arrived.thenCompose(hasArrived -> hasArrived
+                ? endPending(true)
+                : counts.raise().thenComposeAsync(
+                        _ -> rest.equals(undo)
+                                ? endPending(false)
+                                : rest.isEmpty()
+                                        ? endPending(true)
+                                        : run(rest).thenCompose(pushed -> endPending(!(pushed instanceof Reply.Failed))),
+                        session.scheduler()::execute));
     }
 
     private CompletionStage<?> atMostSendingTime(CompletionStage<Boolean> sent) {
@@ -100,7 +217,7 @@ final class Delivery {
      */
     private CompletionStage<Void> removeUnconfirmed(
             UnconfirmedPops pops,
-            Pop.@Nullable Claimed claimed,
+            @Nullable Claimed claimed,
             List<Command> undo,
             CompletableFuture<Boolean> arrived) {
         Executor here = session.scheduler()::execute;
@@ -128,13 +245,13 @@ final class Delivery {
     }
 
     /** Removes claimed elements. If that fails, the claim ends by itself, and the elements are delivered again. */
-    private CompletionStage<Void> remove(Pop.@Nullable Claimed claimed) {
+    private CompletionStage<Void> remove(@Nullable Claimed claimed) {
         return claimed == null
                 ? CompletableFuture.completedFuture(null)
                 : run(List.of(claimed.claim().carriedOut(claimed.source()))).thenAccept(_ -> {});
     }
 
-    private CompletionStage<Void> leave(Pop.@Nullable Claimed claimed, List<Command> undo) {
+    private CompletionStage<Void> leave(@Nullable Claimed claimed, List<Command> undo) {
         Key source = undo.getFirst().key();
         return run(claimed == null ? undo : List.of(claimed.claim().givenUp(source)))
                 .thenAccept(undone -> {

@@ -1,14 +1,12 @@
 package io.dotkv.redis.blocking;
 
 import com.google.common.collect.Lists;
-import com.google.common.primitives.Longs;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Doubles;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verb;
-import io.dotkv.commands.verbs.Claim;
 import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
@@ -18,9 +16,7 @@ import io.dotkv.redis.database.Scope;
 import io.dotkv.redis.session.Session;
 import java.util.Iterator;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -102,29 +98,14 @@ record EndPop(List<Key> sources, End end, long count) implements Pop {
         return keyspace.require(popOf(source)).thenApply(popped -> replyOf(source, popped));
     }
 
-    /** The strict database is linearizable, so a pop there takes no claim, and commits before it replies. */
     @Override
-    public CompletionStage<Reply> offerFrom(Session session, Key source, Keyspace keyspace, Consumer<Claimed> made) {
-        if (session.caller().isStrict(keyspace.database())) {
-            return takeFrom(session, source, keyspace);
-        }
-        Bytes token = Bytes.wrap(Longs.toByteArray(session.caller().random().nextLong()));
-        Command claiming = Claim.of(token, popOf(source));
-        return keyspace.require(claiming).thenCompose(planned -> {
-            Claim claim = Claim.madeBy(claiming, planned);
-            if (claim == null) {
-                return takeFrom(session, source, keyspace);
-            } else if (!claim.removal().names().isEmpty()) {
-                made.accept(new Claimed(source, claim));
-            }
-            return CompletableFuture.completedFuture(
-                    replyOf(source, claim.removal().reply()));
-        });
+    public CompletionStage<Reply> offerFrom(Session session, Key source, Keyspace keyspace, Delivery delivery) {
+        return delivery.take(popOf(source), keyspace).thenApply(popped -> replyOf(source, popped));
     }
 
     @Override
-    public CompletionStage<Reply> offerFromFirst(Session session, Keyspace keyspace, Consumer<Claimed> made) {
-        return fromFirst(source -> offerFrom(session, source, keyspace, made));
+    public CompletionStage<Reply> offerFromFirst(Session session, Keyspace keyspace, Delivery delivery) {
+        return fromFirst(source -> offerFrom(session, source, keyspace, delivery));
     }
 
     private Command popOf(Key source) {

@@ -1,5 +1,8 @@
 package io.dotkv.redis.blocking;
 
+import io.dotkv.replication.api.RequestContext;
+import io.dotkv.replication.api.Principal;
+import io.dotkv.kernel.trace.TraceContext;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.redis.database.Databases;
@@ -23,6 +26,10 @@ import org.jspecify.annotations.Nullable;
  * failed gives nothing. Any thread.
  */
 final class InternalRows {
+    /** The context of the commands that a node runs in no user's name. */
+    static final RequestContext OWN =
+            new RequestContext(Principal.ANONYMOUS, () -> "this node", "redis", "redis", TraceContext.NONE);
+
     private static final int PAGE_ROWS = 1_000;
 
     private final Replication rows;

@@ -3,7 +3,6 @@ package io.dotkv.redis.blocking;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
-import io.dotkv.commands.verbs.Claim;
 import io.dotkv.kernel.Key;
 import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.database.Keyspace;
@@ -12,7 +11,6 @@ import io.dotkv.redis.session.Session;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -49,17 +47,12 @@ sealed interface Pop permits EndPop, MovePop, StreamRead {
      */
     CompletionStage<Reply> takeFrom(Session session, Key source, Keyspace keyspace);
 
-    record Claimed(Key source, Claim claim) {}
-
-    /**
-     * As {@link #takeFrom}, for a command outside a transaction or script. Where possible, the pop only claims its
-     * elements, and passes the claim to {@code made}.
-     */
-    default CompletionStage<Reply> offerFrom(Session session, Key source, Keyspace keyspace, Consumer<Claimed> made) {
+    /** As {@link #takeFrom}, for a command outside a transaction or script, whose delivery may have to undo it. */
+    default CompletionStage<Reply> offerFrom(Session session, Key source, Keyspace keyspace, Delivery delivery) {
         return takeFrom(session, source, keyspace);
     }
 
-    default CompletionStage<Reply> offerFromFirst(Session session, Keyspace keyspace, Consumer<Claimed> made) {
+    default CompletionStage<Reply> offerFromFirst(Session session, Keyspace keyspace, Delivery delivery) {
         return takeFromFirst(session, keyspace);
     }
 

@@ -31,17 +31,19 @@ public final class PopCommands {
 
     private final CommandTable table;
     private final WaitingLines lines;
+    private final @Nullable PendingPops pending;
     private final @Nullable UnconfirmedPops unconfirmed;
 
-    private PopCommands(CommandTable table, WaitingLines lines, @Nullable UnconfirmedPops unconfirmed) {
+    private PopCommands(CommandTable table, WaitingLines lines, @Nullable PendingPops pending, @Nullable UnconfirmedPops unconfirmed) {
         this.unconfirmed = unconfirmed;
+        this.pending = pending;
         this.table = table;
         this.lines = lines;
     }
 
     /** @param unconfirmed null if a reply counts as arrived when it has left the node */
-    public static void addTo(Sessions sessions, WaitingLines lines, @Nullable UnconfirmedPops unconfirmed) {
-        PopCommands pops = new PopCommands(sessions.commands(), lines, unconfirmed);
+    public static void addTo(Sessions sessions, WaitingLines lines, @Nullable PendingPops pending, @Nullable UnconfirmedPops unconfirmed) {
+        PopCommands pops = new PopCommands(sessions.commands(), lines, pending, unconfirmed);
         pops.addBoth("lmove", 5, TWO, MovePop::of);
         pops.addBoth("rpoplpush", 3, TWO, words -> MovePop.of(words, End.RIGHT, End.LEFT));
         pops.addBoth("lmpop", -4, KeyPositions.counted(1), words -> EndPop.counted(words, true));
@@ -104,7 +106,7 @@ public final class PopCommands {
 
     private Waiter waiter(Session session, Request request, Pop pop) {
         CommandSpec command = Objects.requireNonNull(table.find(request.words().getFirst()));
-        return new Waiter(session, lines, pop, command.name(), new Delivery(session, command, unconfirmed));
+        return new Waiter(session, lines, pop, command.name(), new Delivery(session, command, pending, unconfirmed));
     }
 
     private static Set<Flag> flags(KeyPositions keys, Flag first, Flag... more) {

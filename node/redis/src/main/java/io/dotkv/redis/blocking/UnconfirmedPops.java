@@ -8,7 +8,6 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.Scheduler;
-import io.dotkv.kernel.trace.TraceContext;
 import io.dotkv.redis.database.Databases;
 import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.database.Requester;
@@ -16,9 +15,7 @@ import io.dotkv.redis.database.Scope;
 import io.dotkv.replication.api.ContextToken;
 import io.dotkv.replication.api.PageToken;
 import io.dotkv.replication.api.PlainValues;
-import io.dotkv.replication.api.Principal;
 import io.dotkv.replication.api.Replication;
-import io.dotkv.replication.api.RequestContext;
 import io.dotkv.replication.api.ScanPage;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -40,6 +37,8 @@ import org.slf4j.LoggerFactory;
  * The elements that clients have got from blocking pops, and have not yet confirmed by a further command. Each pop has
  * a {@link PopRecord} in an internal row, so that its elements return also if its node dies.
  *
+ * <p>Only the pops that are no {@link PendingPops} need these records, such as those of the strict database.
+ *
  * <p>A process holds a <i>lease</i>, an expiring row whose key is the beginning of the keys of its records. Every node
  * sweeps the rows, and returns the elements of records without a lease.
  *
@@ -51,8 +50,6 @@ public final class UnconfirmedPops {
     private static final Bytes PREFIX = Key.RESERVED.concat(Bytes.utf8("pops/"));
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long LEASE_MILLIS = 10_000;
-    private static final RequestContext OWN =
-            new RequestContext(Principal.ANONYMOUS, () -> "this node", "redis", "redis", TraceContext.NONE);
 
     private final InternalRows rows;
     private final ReturnCounts counts;
@@ -221,7 +218,7 @@ public final class UnconfirmedPops {
             return CompletableFuture.completedFuture(null);
         }
         Requester caller = databases.newRequester(scheduler);
-        caller.context(OWN);
+        caller.context(InternalRows.OWN);
         Scope latched = new Scope(List.of(record.undo().getFirst().key().bytes()), false, true);
         // All nodes find the record at about the same time. Under the latch of the key, only the first still reads it.
         return databases

@@ -5,7 +5,6 @@ import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.redis.database.KeyProgram;
-import io.dotkv.redis.database.Keyspace;
 import io.dotkv.redis.database.Scope;
 import io.dotkv.redis.session.Session;
 import java.util.List;
@@ -39,11 +38,8 @@ final class Waiter {
     private Scheduler.Cancellable timeout = () -> {};
     private Scheduler.Cancellable poll = () -> {};
 
-    /** Whether the command's reply is decided. The answer completes later if elements still have to be removed. */
+    /** Whether the command's reply is decided. The answer completes later if the pop still has to be ended. */
     private boolean hasReply;
-
-    /** The elements that the last attempt to pop has claimed; null if there are none. */
-    private Pop.@Nullable Claimed claimed;
 
     Waiter(Session session, WaitingLines lines, Pop pop, String name, Delivery delivery) {
         this.delivery = delivery;
@@ -78,7 +74,7 @@ final class Waiter {
     CompletionStage<Reply> start(long timeoutNanos) {
         last = run(
                         pop.scopeOf(pop.sources()),
-                        keyspace -> pop.offerFromFirst(session, keyspace, made -> claimed = made))
+                        keyspace -> pop.offerFromFirst(session, keyspace, delivery))
                 .thenCompose(reply -> {
                     if (!(reply instanceof Reply.Nil) || session.isClosed()) {
                         return deliver(reply);
@@ -146,7 +142,7 @@ final class Waiter {
                                 && elements > 0
                                 && !session.isClosed()
                                 && (!pop.takesTurns() || isTurn.test(elements))
-                        ? run(pop.scopeOf(List.of(key)), keyspace -> take(key, keyspace))
+                        ? run(pop.scopeOf(List.of(key)), keyspace -> pop.offerFrom(session, key, keyspace, delivery))
                                 .thenCompose(reply -> ended(reply, pop.takesTurns() && elements == 1, caused))
                         : looked(key, size));
     }
@@ -181,14 +177,9 @@ final class Waiter {
         return deliver(reply).thenApply(_ -> !wasLast || reply instanceof Reply.Failed || session.isClosed());
     }
 
-    private CompletionStage<Reply> take(Key source, Keyspace keyspace) {
-        claimed = null;
-        return pop.offerFrom(session, source, keyspace, made -> claimed = made);
-    }
-
     /**
-     * Sends the reply to the client. The stage completes when no other command can see the popped elements. Claimed
-     * elements are hidden already, so the push that woke this waiter need not wait for their removal.
+     * Sends the reply to the client. The stage completes when no other command can see the popped elements. So the push
+     * that woke this waiter does not wait for the end of a pending pop or a claim.
      */
     private CompletionStage<Void> deliver(Reply reply) {
         List<Command> undo = reply instanceof Reply.Items ? pop.undo(reply) : List.of();
@@ -198,11 +189,12 @@ final class Waiter {
         }
         stopWaiting();
         CompletionStage<Void> delivered =
-                delivery.send(reply, claimed, undo).thenRun(() -> answer.complete(Session.NO_REPLY));
-        if (claimed == null || session.isClosed()) {
+                delivery.send(reply, undo).thenRun(() -> answer.complete(Session.NO_REPLY));
+        if (session.isClosed() || !(delivery.isPending() || delivery.isClaimed())) {
             return delivered;
+        } else if (delivery.isClaimed()) {
+            lines.removing(this, delivered);
         }
-        lines.removing(this, delivered);
         return CompletableFuture.completedFuture(null);
     }
 
@@ -210,6 +202,11 @@ final class Waiter {
         return session.databases().get(database).run(session.caller(), scope, keyspace -> {
             keyspace.stepsOf(name);
             return program.run(keyspace);
+        }).thenApply(reply -> {
+            if (reply instanceof Reply.Failed) {
+                delivery.abandon();
+            }
+            return reply;
         });
     }
 

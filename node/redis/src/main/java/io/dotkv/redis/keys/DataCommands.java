@@ -1,5 +1,6 @@
 package io.dotkv.redis.keys;
 
+import io.dotkv.redis.blocking.PendingPops;
 import io.dotkv.bus.PeerBookmarks;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
@@ -37,12 +38,13 @@ public final class DataCommands {
      * need not confirm them.
      */
     public static void addTo(Sessions sessions, WaitingLines lines, PeerBookmarks bookmarks, IntSupplier replicas) {
-        addTo(sessions, lines, null, bookmarks, replicas);
+        addTo(sessions, lines, null, null, bookmarks, replicas);
     }
 
     /**
      * Adds the commands.
      *
+     * @param pending null if blocking pops leave no record, and only claim their elements
      * @param unconfirmed records the elements of blocking pops until their clients confirm them by a further command,
      *     so that they can return to their keys otherwise; null if no pop needs a confirmation
      * @param replicas how many replicas a key has
@@ -50,6 +52,7 @@ public final class DataCommands {
     public static void addTo(
             Sessions sessions,
             WaitingLines lines,
+            @Nullable PendingPops pending,
             @Nullable UnconfirmedPops unconfirmed,
             PeerBookmarks bookmarks,
             IntSupplier replicas) {
@@ -62,7 +65,7 @@ public final class DataCommands {
                 new Handler.TwoWays(DataCommands::select, DataCommands::selectAgain)));
         table.add(WaitCommand.spec(replicas));
         TransactionCommands.addTo(table);
-        PopCommands.addTo(sessions, lines, unconfirmed);
+        PopCommands.addTo(sessions, lines, pending, unconfirmed);
         StreamCommands.addTo(table);
         EachKeyCommands.addTo(table);
         CopyCommands.addTo(table);

@@ -1,5 +1,7 @@
 package io.dotkv.redis.blocking;
 
+import org.junit.jupiter.api.BeforeEach;
+import io.dotkv.commands.verbs.PendingPop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.commands.verbs.Claim;
@@ -21,10 +23,183 @@ class DeliveryTest {
 
     @Nested
     class ByDefault {
+        private static final Duration SOME_SWEEPS = Duration.ofSeconds(6);
+
+        @AutoClose
+        private final SimulatedRedis redis = new SimulatedRedis();
+
+        private final SessionClient other = redis.client(1, 2);
+        private final SessionClient worker = redis.client(0, 2);
+
+        private void stallIn(String pop) {
+            worker.stall();
+            worker.send(pop);
+            redis.pass(A_MOMENT);
+        }
+
+        private void letTheNodeDie() {
+            redis.takeForDead(0, true);
+            redis.pass(SOME_SWEEPS);
+        }
+
+        @ParameterizedTest
+        @CsvSource(delimiter = '|', textBlock = """
+                RPUSH {q} a b       | BRPOP none {q} 0            | LRANGE {q} 0 -1
+                RPUSH {q} a b       | BLPOP {q}none {q} 0         | LRANGE {q} 0 -1
+                RPUSH {q} a b       | BLMPOP 0 1 {q} LEFT COUNT 5 | LRANGE {q} 0 -1
+                ZADD {q} -inf a 2 b | BZPOPMIN {q} 0              | ZRANGE {q} 0 -1 WITHSCORES
+                ZADD {q} 0.1 a 2 b  | BZMPOP 0 1 {q} MAX COUNT 2  | ZRANGE {q} 0 -1 WITHSCORES
+                """)
+        void aPopWhoseNodeDiesBeforeItsReplyHasLeftIsUndoneOnce(String fill, String pop, String read) {
+            other.call(fill);
+            String before = other.call(read);
+            stallIn(pop);
+            assertThat(other.call(read)).isNotEqualTo(before);
+            letTheNodeDie();
+            assertThat(other.call(read)).isEqualTo(before);
+        }
+
+        @Test
+        void aRestartedNodeUndoesThePopsOfItsEarlierProcessInTheirOrder() {
+            other.call("RPUSH q a b" + " c".repeat(100));
+            stallIn("BLPOP q 0");
+            SessionClient second = redis.client(0, 2);
+            second.stall();
+            second.send("BLPOP q 0");
+            redis.pass(A_MOMENT);
+            redis.restartSweeps(0);
+            redis.pass(SOME_SWEEPS);
+            other.expect("LRANGE q 0 2 > [a, b, c]\nLLEN q > 102");
+        }
+
+        @Test
+        void theJobOfAConnectionThatEndsBeforeItsReplyHasLeftGoesToAWaitingWorker() {
+            other.call("ZADD q 1 a");
+            stallIn("BZPOPMIN q 0");
+            other.send("BZPOPMIN q 0");
+            redis.pass(Duration.ofMillis(500));
+            worker.disconnect();
+            redis.pass(A_MOMENT);
+            assertThat(other.hasReply()).isTrue();
+            assertThat(other.read()).isEqualTo("[q, a, 1]");
+        }
+
+        @Test
+        void aJobStaysWithItsWorkerHoweverLongItsNodeFailsToEndThePop() {
+            other.call("RPUSH q a");
+            redis.loseCommands(command -> command.verb().name().equals(".popdone"));
+            worker.expect("BLPOP q 0 > [q, a]");
+            redis.pass(Duration.ofSeconds(70));
+            other.expect("EXISTS q > 0");
+
+            redis.loseCommands(_ -> false);
+            letTheNodeDie();
+            other.expect("EXISTS q > 0");
+        }
+
+        @Test
+        void aNodeThatSeemsDeadForMomentsKeepsItsPops() {
+            other.call("RPUSH q a");
+            stallIn("BLPOP q 0");
+            for (int turn = 0; turn < 6; turn++) {
+                redis.takeForDead(0, turn % 2 == 0);
+                redis.pass(Duration.ofSeconds(2));
+            }
+            other.expect("EXISTS q > 0");
+        }
+
+        @Test
+        void aNodeThatWakesUpSendsNoJobThatHasReturnedMeanwhile() {
+            other.call("RPUSH q a b");
+            redis.delayNextAnswerOfCommands(SOME_SWEEPS.plusSeconds(1));
+            worker.send("BLPOP q 0");
+            letTheNodeDie();
+            other.expect("BLPOP q 0 > [q, a]");
+            assertThat(worker.read()).isEqualTo("[q, b]");
+        }
+
+        @Test
+        void aLostAnswerGivesNoErrorAndTakesNoSecondJob() {
+            other.call("RPUSH q a b");
+            redis.loseNextAnswerOfCommands();
+            worker.expect("BLPOP q 0 > [q, a]");
+            letTheNodeDie();
+            other.expect("LRANGE q 0 -1 > [b]");
+        }
+
+        @Test
+        void aPopWhoseOutcomeStaysUnknownIsUndone() {
+            other.call("RPUSH q a b");
+            redis.loseNextAnswerOfCommands();
+            redis.loseCommands(PendingPop::isTakenBy);
+            assertThat(worker.call("BLPOP q 0")).contains("UNKNOWN");
+            redis.pass(SOME_SWEEPS);
+            other.expect("LRANGE q 0 -1 > [a, b]");
+        }
+
+        @ParameterizedTest
+        @CsvSource({"1, 0", "100, 1"})
+        void theLastElementOfAKeyKeepsItsExpiry(int seconds, int exists) {
+            other.expect("RPUSH q a > 1\nEXPIRE q " + seconds + " > 1");
+            stallIn("BLPOP q 0");
+            letTheNodeDie();
+            other.expect("EXISTS q > " + exists + "\nPERSIST q > " + exists);
+        }
+
+        @Test
+        void aFullStorageTakesAndUndoesPops() {
+            other.call("RPUSH q a" + " b".repeat(100));
+            redis.fillStorages();
+            stallIn("BLPOP q 0");
+            other.expect("LLEN q > 100");
+            letTheNodeDie();
+            other.expect("LINDEX q 0 > a");
+        }
+
+        @Test
+        void aPendingPopIsInvisibleAndItsEndEndsNoWatch() {
+            other.call("RPUSH q a");
+            stallIn("BLPOP q 0");
+            other.expect("KEYS * > []\nDBSIZE > 0\nWATCH q > OK");
+            worker.resume();
+            redis.pass(A_MOMENT);
+            other.expect("MULTI > OK\nLLEN q > QUEUED\nEXEC > [0]");
+        }
+
+        @Test
+        void manyWorkersOnABacklogTakeEachJobOnceAndReadNoJobsOfOthers() {
+            IntStream.range(0, 100).forEach(job -> other.call("RPUSH q " + job));
+            List<SessionClient> workers = IntStream.range(0, 100).mapToObj(_ -> redis.client(0, 2)).toList();
+            var before = redis.cost();
+            int operations = redis.operations(0);
+            workers.forEach(each -> each.send("BRPOP q 0"));
+            assertThat(workers.stream().map(SessionClient::read))
+                    .doesNotHaveDuplicates()
+                    .allMatch(reply -> reply.startsWith("[q, "));
+            redis.pass(A_MOMENT);
+            assertThat(redis.operations(0) - operations).isEqualTo(2 * workers.size());
+            assertThat(redis.cost().since(before, workers.size()).reads()).isLessThan(12);
+        }
+
+        @Test
+        void aPopThatIsTooLargeForARecordStillTakesAllItsElements() {
+            other.call("RPUSH q" + " x".repeat(1_500));
+            assertThat(other.call("BLMPOP 0 1 q LEFT COUNT 1400")).hasSize("[q, []]".length() + 3 * 1_400 - 2);
+            other.expect("LLEN q > 100");
+        }
+    }
+
+    @Nested
+    class InAMixedCluster {
         @AutoClose
         private final SimulatedRedis redis = new SimulatedRedis();
 
         private final SessionClient other = redis.client(1, 0);
+
+        @BeforeEach
+        void mix() {
+            redis.popAsInAMixedCluster();
+        }
 
         /** A client whose pop has its elements, and whose reply has not left the node. */
         private SessionClient stalledIn(String pop) {
@@ -320,6 +495,7 @@ class DeliveryTest {
 
         @Test
         void aRecordStaysUntilTheReturnOfItsElementIsCommitted() {
+            redis.popAsInAMixedCluster();
             SessionClient worker = workerWithAJob(0);
             redis.loseNextCommit();
 

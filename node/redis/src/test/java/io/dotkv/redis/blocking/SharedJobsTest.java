@@ -151,7 +151,7 @@ final class SharedJobsTest {
                     new SeededRandom(1),
                     new DatabaseSettings(Consistency.ONE, 1_000 * MILLI, 1 << 20, Long.MAX_VALUE),
                     Databases.Listeners.of(lines)));
-            PopCommands.addTo(sessions, lines, null);
+            PopCommands.addTo(sessions, lines, null, null);
         }
 
         Member member() {

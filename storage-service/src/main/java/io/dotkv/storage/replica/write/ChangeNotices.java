@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 
 /** Finds the keys of clients that the next batch of a replica changes. */
@@ -61,7 +60,8 @@ public final class ChangeNotices {
     }
 
     private static Key ownerOf(Key row) {
-        return Objects.requireNonNullElse(ElementRows.ownerOf(row), row);
+        ElementRows collection = ElementRows.of(row);
+        return collection == null ? row : collection.owner();
     }
 
     /** A replica does not know which of its proposals is chosen, so a key has changed unless all agree on it. */
