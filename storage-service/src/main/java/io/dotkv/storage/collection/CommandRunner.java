@@ -64,6 +64,7 @@ public final class CommandRunner {
     private final CollectionPorts ports;
     private final int maxValueBytes;
     private final CollectionSweep sweep;
+    private final FreshElements fresh = new FreshElements();
 
     /**
      * One attempt of a command.
@@ -460,7 +461,10 @@ public final class CommandRunner {
             } else if (edit.onlyClears() && !LargeCollections.hasHead(state.row())) {
                 return write.stageSmallDelete(requestId);
             }
-            new EditPlanner(state, edit, write).plan(strings);
+            if (edit.kind() == Kind.LIST) {
+                fresh.writeBegins(ports.rows().lastIssued(attempt.own));
+            }
+            new EditPlanner(state, edit, write, attempt, fresh).plan(strings);
             if (!write.isInline()) {
                 return write.stage(requestId);
             } else if (write.inline().isEmpty()) {

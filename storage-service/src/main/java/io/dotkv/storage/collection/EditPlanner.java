@@ -1,5 +1,6 @@
 package io.dotkv.storage.collection;
 
+import java.util.function.Predicate;
 import com.google.common.collect.Iterables;
 import io.dotkv.commands.Allowance;
 import io.dotkv.commands.CommandException;
@@ -44,6 +45,8 @@ final class EditPlanner {
     private final StoredKey state;
     private final Edit edit;
     private final KeyWrite write;
+    private final CommandRunner.Attempt attempt;
+    private final FreshElements fresh;
     private final long expiresMillis;
 
     /**
@@ -53,7 +56,9 @@ final class EditPlanner {
      */
     private final ExpiryRole keeping;
 
-    EditPlanner(StoredKey state, Edit edit, KeyWrite write) {
+    EditPlanner(StoredKey state, Edit edit, KeyWrite write, CommandRunner.Attempt attempt, FreshElements fresh) {
+        this.attempt = attempt;
+        this.fresh = fresh;
         this.state = state;
         this.edit = edit;
         this.write = write;
@@ -172,6 +177,8 @@ final class EditPlanner {
         }
         Set<Bytes> leaving = new HashSet<>();
         boolean removesLarge = false;
+        // The attempts of a write with an id must have the same steps at all replicas.
+        boolean areFirst = kind == Kind.LIST && !attempt.mode().storesWriteIds();
         for (Map.Entry<Bytes, Edit.Change> each : edit.elements().sequencedEntrySet()) {
             Bytes name = each.getKey();
             Edit.Change change = each.getValue();
@@ -181,6 +188,7 @@ final class EditPlanner {
                 if (wasLarge) {
                     write.element(kind, name).remove(_ -> true);
                     removesLarge = true;
+                    areFirst = areFirst && fresh.areFirst(write.leavesOf(kind, name), attempt.own());
                 }
                 if (inline.contains(name)) {
                     leaving.add(name);
@@ -189,11 +197,31 @@ final class EditPlanner {
                 leaving.add(name);
             }
         }
-        if (removesLarge || !leaving.isEmpty()) {
-            write.inline()
-                    .remove(leaf -> !leaving.isEmpty()
-                            && ElementLeaves.kindOf(leaf) == kind
-                            && leaving.contains(ElementLeaves.nameOf(leaf)));
+        Predicate<Leaf> isLeaving = leaf -> !leaving.isEmpty()
+                && ElementLeaves.kindOf(leaf) == kind
+                && leaving.contains(ElementLeaves.nameOf(leaf));
+        if (leaving.isEmpty() && (areFirst || !removesLarge)) {
+            return;
+        }
+        if (areFirst && fresh.areFirst(state.row().leaves().stream().filter(isLeaving).toList(), attempt.own())) {
+            write.inline().removeFirst(isLeaving);
+        } else {
+            write.inline().remove(isLeaving);
+        }
+    }
+
+    /**
+     * In a write without an id, only a fresh list element has a row with a single event. Other replicas rely on that,
+     * and do not read such a row.
+     */
+    private void beginListElement(Bytes name, boolean hasRow) {
+        if (!FreshElements.isFresh(name, attempt)) {
+            fresh.rewrites();
+            if (hasRow && !attempt.mode().storesWriteIds()) {
+                write.element(Kind.LIST, name).remove(_ -> true);
+            }
+        } else if (hasRow) {
+            write.spareRead(Kind.LIST, name);
         }
     }
 
@@ -202,6 +230,9 @@ final class EditPlanner {
         Element element = Objects.requireNonNull(change.after());
         boolean adds = change instanceof Edit.Add || change instanceof Edit.AddDecimal;
         ElementPlace place = ElementPlace.of(spills, isInline, !adds);
+        if (kind == Kind.LIST) {
+            beginListElement(element.name(), place != ElementPlace.INLINE);
+        }
         RowEdit row = place == ElementPlace.INLINE ? write.inline() : write.element(kind, element.name());
         long millis = place == ElementPlace.INLINE ? expiresMillis : ownExpiry(kind, change);
         if (place != ElementPlace.INLINE && kind.hasIncrements()) {

@@ -247,6 +247,17 @@ final class KeyWrite {
         return part.edit;
     }
 
+    /** Spares the read of the row of a {@linkplain FreshElements fresh} element. */
+    void spareRead(Kind kind, Bytes name) {
+        elements.computeIfAbsent(
+                touch(kind).index.rowKey(Element.digestOf(name)), key -> new Part(key, Row.EMPTY, new RowEdit()));
+    }
+
+    /** The leaves in the row of an element before this write. */
+    List<Leaf> leavesOf(Kind kind, Bytes name) {
+        return part(kind, name).before.leaves();
+    }
+
     /** The changes of the row of a pending pop. */
     RowEdit pendingPop(Key row, Row before) {
         return elements.computeIfAbsent(row, _ -> new Part(row, before, new RowEdit())).edit;

@@ -117,7 +117,7 @@ public final class Replica {
         CollectionPorts collections = new CollectionPorts(rows, indexes, history, peers);
         ActorRetirement retirement = new ActorRetirement(partition, collections, retired, log);
         PullTaker pulls = new PullTaker(rows, log, catchUp, retired, answers);
-        this.replicatedWrites = new ReplicatedWrites(rows, retirement, pulls, engine, settings.rangeBytes());
+        this.replicatedWrites = new ReplicatedWrites(collections, retirement, pulls, engine, settings.rangeBytes());
         this.commands = new CommandRunner(collections, settings.keyLimits().valueBytes());
         this.expiry = new ExpirySweep(collections, engine, store.keys());
         rows.staging().preview(expiry.notices());

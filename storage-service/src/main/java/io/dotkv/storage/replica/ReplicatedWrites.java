@@ -1,5 +1,8 @@
 package io.dotkv.storage.replica;
 
+import io.dotkv.kernel.collections.Kind;
+import io.dotkv.kernel.Feature;
+import io.dotkv.storage.collection.CollectionPorts;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
@@ -30,6 +33,7 @@ public final class ReplicatedWrites {
     private static final int LOOKED_UP = 10_000;
 
     private final RowWriter rows;
+    private final CollectionPorts.Peers peers;
     private final ActorRetirement retirement;
     private final PullTaker pulls;
     private final PartitionStore store;
@@ -37,9 +41,10 @@ public final class ReplicatedWrites {
     private final long rangeBytes;
 
     /** @param rangeBytes of how many bytes of own rows a range is joined in one batch */
-    ReplicatedWrites(RowWriter rows, ActorRetirement retirement, PullTaker pulls, Engine engine, long rangeBytes) {
+    ReplicatedWrites(CollectionPorts ports, ActorRetirement retirement, PullTaker pulls, Engine engine, long rangeBytes) {
         this.rangeBytes = rangeBytes;
-        this.rows = rows;
+        this.rows = ports.rows();
+        this.peers = ports.peers();
         this.retirement = retirement;
         this.pulls = pulls;
         this.store = rows.store();
@@ -107,7 +112,20 @@ public final class ReplicatedWrites {
     }
 
     private int joinWithoutName(Delta write) throws DamagedRowException {
-        return join(write, true, () -> rows.writeIds().beginWithoutName(write));
+        return join(write, true, isOfFreshElement(write), () -> rows.writeIds().beginWithoutName(write));
+    }
+
+    /**
+     * Whether a part of a write without a name adds a list element whose name no write has used before. Any other write
+     * of a list element's row begins with a removal, and so covers more than one dot.
+     */
+    private boolean isOfFreshElement(Delta part) {
+        ElementRows list = part.leaves().size() == 1 && part.events().size() == 1 ? ElementRows.of(part.key()) : null;
+        return list != null
+                && list.kind() == Kind.LIST
+                && !list.isControl(part.key())
+                && part.context().equals(DotSet.of(part.events().getFirst()))
+                && peers.support(Feature.BATCHES);
     }
 
     /** Stages any delta, as {@link #apply(Delta, WriteId)} does. */
@@ -115,14 +133,14 @@ public final class ReplicatedWrites {
         if (name != null && retirement.areRetired(delta.events())) {
             return rows.writes().find(name).hasAll(delta.events()) ? 0 : -1;
         }
-        return join(delta, name != null, () -> {
+        return join(delta, name != null, false, () -> {
             if (name != null || !delta.key().isInternal() || ElementRows.of(delta.key()) != null) {
                 rows.writeIds().begin(delta, name);
             }
         });
     }
 
-    private int join(Delta delta, boolean isWrite, Runnable tellNames) throws DamagedRowException {
+    private int join(Delta delta, boolean isWrite, boolean isFirst, Runnable tellNames) throws DamagedRowException {
         if (retirement.showsRetired(delta)) {
             return isWrite && hasApplied(delta) ? 0 : -1;
         }
@@ -131,7 +149,7 @@ public final class ReplicatedWrites {
         }
         tellNames.run();
         try {
-            return rows.apply(delta, isWrite);
+            return isFirst ? rows.applyFirst(delta) : rows.apply(delta, isWrite);
         } finally {
             rows.writeIds().end();
         }

@@ -1,5 +1,6 @@
 package io.dotkv.storage.replica;
 
+import io.dotkv.storage.api.WriteId;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
@@ -40,6 +41,7 @@ final class CommandedReplicas {
     final List<Host> hosts = new ArrayList<>();
     long wallMillis = 1_000_000;
 
+    private Requests.Execute.Mode usualMode = ANYWAY;
     private final RandomSource random;
     private final ModelPulls pulls;
     private final List<Execution> changes = new ArrayList<>();
@@ -54,6 +56,13 @@ final class CommandedReplicas {
         }
         hosts.forEach(this::introduce);
         pullAll();
+    }
+
+    /** From now on each command runs once and has no write id, as in a batch. */
+    CommandedReplicas inBatches() {
+        usualMode = new Requests.Execute.Mode(Requests.Execute.Retries.NONE, Requests.Execute.Durability.AT_ONCE)
+                .with(Requests.Execute.Option.ACCEPTS_LAG);
+        return this;
     }
 
     /** The verb, and the words after the key. */
@@ -78,7 +87,7 @@ final class CommandedReplicas {
 
     /** The other replicas get the change only later. */
     Execution runUnheard(Host host, Command command, CommandId id) {
-        return runUnheard(host, command, id, ANYWAY);
+        return runUnheard(host, command, id, usualMode);
     }
 
     Execution runUnheard(Host host, Command command, CommandId id, Requests.Execute.Mode mode) {
@@ -144,11 +153,11 @@ final class CommandedReplicas {
         introduce(host);
     }
 
-    private static void apply(Host host, Execution change) {
+    static void apply(Host host, Execution change) {
         Peer.damageFree(() -> host.peer
                 .replica
                 .replicatedWrites()
-                .applyWhole(Objects.requireNonNull(change.delta()), change.requestId()));
+                .applyWhole(Objects.requireNonNull(change.delta()), WriteId.toSend(change.requestId())));
         host.applied(List.of());
     }
 

@@ -29,6 +29,12 @@ public final class ListPositions {
                 .array());
     }
 
+    /** Whether a name is that of an element which this command adds. */
+    public static boolean isOf(Bytes name, CommandId id) {
+        ByteBuffer bytes = ByteBuffer.wrap(name.array());
+        return name.length() == NAME_BYTES && bytes.getLong() == id.high() && bytes.getLong() == id.low();
+    }
+
     public static Bytes rank(long position) {
         return Bytes.wrap(ByteBuffer.allocate(Long.BYTES)
                 .putLong(position ^ Long.MIN_VALUE)

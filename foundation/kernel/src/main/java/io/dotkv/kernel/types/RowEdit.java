@@ -69,6 +69,11 @@ public final class RowEdit {
         mutators.add(draft -> draft.remove(ExactContext.seen(part::test)));
     }
 
+    /** Removes leaves that have replaced no others. The delta covers only them, so it carries no further leaves. */
+    public void removeFirst(Predicate<Leaf> part) {
+        mutators.add(draft -> draft.remove(ExactContext.shown(part::test)));
+    }
+
     /** Takes all that a share has held from its later versions. */
     public void cancel(Leaf share, long wallMillis) {
         Bytes payload = Cancels.resetOf(share, share.dot(), wallMillis).payload();

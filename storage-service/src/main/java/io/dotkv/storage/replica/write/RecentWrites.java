@@ -55,6 +55,11 @@ final class RecentWrites {
         allResiduals--;
     }
 
+    /** Whether the row of a key surely has no residual context. */
+    boolean hasNoResidual(Key key) {
+        return residuals[mark(key)] == 0;
+    }
+
     int residualCount() {
         return allResiduals;
     }

@@ -217,6 +217,23 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
     }
 
     /**
+     * Stages the first write of a row whose name is new, as {@link #apply} does, but mostly without reading the row. A
+     * later write of that row can have arrived first, but has then left a residual.
+     */
+    public int applyFirst(Delta delta) throws DamagedRowException {
+        DotSet residual = staging.residualDots();
+        if (clock().contains(delta.events().getFirst())
+                || staging.changes(delta.key())
+                || !answers.areNone()
+                || !(recent.hasNoResidual(delta.key()) || (residual != null && residual.isEmpty()))
+                || !admits(delta)) {
+            return apply(delta, true);
+        }
+        join(delta, Row.EMPTY);
+        return 1;
+    }
+
+    /**
      * Joins a delta of another replica. A replica that has missed a renewal removes the leaf at its old expiry, without
      * an event, so no pull would tell that removal to the replicas that keep the leaf. If the join drops a renewed
      * leaf, the row is therefore marked to be written again as an event.
