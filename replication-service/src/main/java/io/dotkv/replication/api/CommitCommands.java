@@ -1,5 +1,6 @@
 package io.dotkv.replication.api;
 
+import io.dotkv.storage.api.CallReceipt;
 import java.util.List;
 
 /**
@@ -9,10 +10,21 @@ import java.util.List;
  *
  * @param holder the number that identifies the program's latches, as in the {@link RunCommands} that staged the changes
  * @param epochs those in which the commands of the program have run
+ * @param receipts those of the forwarded calls that have made the changes
  */
 public record CommitCommands(
-        StagedWrites staged, Consistency level, long holder, long deadlineNanos, ProgramEpochs epochs)
+        StagedWrites staged,
+        Consistency level,
+        long holder,
+        long deadlineNanos,
+        ProgramEpochs epochs,
+        List<CallReceipt> receipts)
         implements Operation<Integer> {
+
+    public CommitCommands(
+            StagedWrites staged, Consistency level, long holder, long deadlineNanos, ProgramEpochs epochs) {
+        this(staged, level, holder, deadlineNanos, epochs, List.of());
+    }
 
     /** A commit needs no role, because the roles were checked when the commands ran. */
     @Override

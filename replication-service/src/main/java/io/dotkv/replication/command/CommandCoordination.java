@@ -160,8 +160,7 @@ final class CommandCoordination {
 
     /** Asks a replica that has an earlier attempt of the next command. It runs nothing, so it need not be the home. */
     private CommandEffect repeatReply(NodeId knowing) {
-        CommandEffect.Execute call = execute(knowing, 1, false);
-        return new CommandEffect.Execute(knowing, call.from(), 1, call.mode().in(HomeEpoch.NONE));
+        return execute(knowing, 1, false, HomeEpoch.NONE);
     }
 
     /**
@@ -199,7 +198,9 @@ final class CommandCoordination {
                     results.add(take(call.from() + at, call.node(), executions.get(at), delivery, effects));
                 }
                 route.ran(executions.size());
-                if (executions.size() > 1 && !call.mode().epoch().isNone()) {
+                if (executions.size() > 1
+                        && !call.mode().epoch().isNone()
+                        && !call.mode().isBatched()) {
                     noteDependents(call.from(), executions);
                 }
                 if (delivery == CommandPath.Delivery.PACKED) {
@@ -506,10 +507,16 @@ final class CommandCoordination {
         long bytes = commands.get(from).sizeBytes();
         int steps = commands.get(from).argumentCount();
         HomeEpoch epoch = epochOf(commands.get(from));
+        PartitionId first = targets.partitionOf(commands.get(from).key());
         int end = from + 1;
         for (; end < commands.size() && bytes < CALL_BYTES && steps < Requests.Execute.STEPS; end++) {
             KeyRequest command = commands.get(end);
-            if (followsLong(command) || (!targets.isSingleNode() && !goesAtOnceTo(node, epoch, command))) {
+            if (followsLong(command)
+                    || (!targets.isSingleNode() && !goesAtOnceTo(node, epoch, command))
+                    || (isBatched(epoch)
+                            && !sequence.isStaged()
+                            && command instanceof Command
+                            && !targets.haveSameReplicas(first, targets.partitionOf(command.key())))) {
                 break;
             }
             bytes += command.sizeBytes();
@@ -531,14 +538,29 @@ final class CommandCoordination {
      *     attempt
      */
     private CommandEffect.Execute execute(NodeId node, int count, boolean hasAsked) {
+        return execute(node, count, hasAsked, epochOf(commands.get(results.size())));
+    }
+
+    private CommandEffect.Execute execute(NodeId node, int count, boolean hasAsked, HomeEpoch epoch) {
         sent = count;
-        Mode mode = new Mode(retriesAt(node), sequence.durability())
-                .in(epochOf(commands.get(results.size())))
+        boolean isBatched = isBatched(epoch);
+        Retries retries =
+                isBatched && !sequence.isStaged() && !sequence.operation().mayBeRetry()
+                        ? Retries.NONE
+                        : retriesAt(node);
+        Mode mode = new Mode(retries, sequence.durability())
+                .in(epoch)
+                .withIf(isBatched, Option.BATCHED)
                 .withIf(route.acceptsLag(), Option.ACCEPTS_LAG)
                 .withIf(targets.isLocal(), Option.LOCAL)
                 .withIf(hasAsked, Option.HAS_ASKED)
                 .withIf(!route.knowsExpiry(node) && !targets.isSingleNode(), Option.MAY_LACK_EXPIRY);
         return new CommandEffect.Execute(node, results.size(), count, mode);
+    }
+
+    /** A command that may have run outside of a batch is repeated by its write id. */
+    private boolean isBatched(HomeEpoch epoch) {
+        return !epoch.isNone() && targets.usesBatches() && (route.doubtful() == 0 || sequence.isStaged());
     }
 
     private HomeEpoch epochOf(KeyRequest request) {
@@ -562,7 +584,9 @@ final class CommandCoordination {
 
     private CommandRoute.Next lost(CommandEffect.Execute call) {
         CommandRoute.Next then = route.lost(call.node(), commands.subList(call.from(), call.from() + call.count()));
-        boolean mayRetry = call.mode().retries() != Retries.NONE || !targets.runsWithoutWriteIds(call.node());
+        // The driver reports a batched write as lost only if it has found no receipt.
+        boolean mayRetry = !call.mode().isBatched()
+                && (call.mode().retries() != Retries.NONE || !targets.runsWithoutWriteIds(call.node()));
         if (mayRetry || route.doubtful() == 0 || beginsNoMore) {
             return then;
         }
@@ -601,7 +625,14 @@ final class CommandCoordination {
                 yield new Result.Done<>(executed(execution, 0));
             }
             case NONE -> new Result.Done<>(executed(execution, 1));
-            case EARLY, PACKED, EACH -> {
+            case BATCH, EARLY, PACKED, EACH -> {
+                int copies = delivery == CommandPath.Delivery.BATCH
+                        ? targets.copiesOfBatch(
+                                targets.partitionOf(commands.get(index).key()))
+                        : 0;
+                if (copies > 0) {
+                    yield new Result.Done<>(executed(execution, copies));
+                }
                 spreading++;
                 effects.add(new CommandEffect.Spread(index, node, execution));
                 yield UNCONFIRMED;

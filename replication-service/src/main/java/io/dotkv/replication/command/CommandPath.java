@@ -1,5 +1,6 @@
 package io.dotkv.replication.command;
 
+import com.google.common.collect.ImmutableSet;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.LatchRequest;
@@ -37,7 +38,10 @@ sealed interface CommandPath {
      * @param homes the home of each command that takes part. These are the first commands, and later commands are not
      *     begun
      */
-    record Split(List<NodeId> homes) implements CommandPath {}
+    record Split(List<Place> homes) implements CommandPath {}
+
+    /** @param replicas those that hold the batch of a command; empty if there is no batch */
+    record Place(NodeId home, ImmutableSet<ReplicaClient> replicas) {}
 
     /**
      * Latch requests that may wait. They go to one replica after the other, in an order that all nodes share, so that
@@ -52,6 +56,8 @@ sealed interface CommandPath {
     enum Delivery {
         /** The changes wait in their {@link StagedWrites} for the commit of their program. */
         AT_COMMIT,
+        /** The home has committed the changes in a batch. Only other regions and the level {@code ALL} need more. */
+        BATCH,
         /** The changes are sent nowhere, because the cluster has one node. */
         NONE,
         /** An {@link EarlySpread} sends the only change while this node's replica makes it durable. */
@@ -83,7 +89,7 @@ sealed interface CommandPath {
             return new Sequence(1);
         }
         // A split must first acquire latches, which costs a round trip. With only two commands, it would save no time.
-        List<NodeId> homes = CommandSplit.placesOfFirst(requests, targets::nodeOf);
+        List<Place> homes = CommandSplit.placesOfFirst(requests, targets::placeOf);
         return homes.size() > 2 && !homes.stream().allMatch(homes.getFirst()::equals)
                 ? new Split(homes)
                 : new Sequence(1);
@@ -140,6 +146,8 @@ sealed interface CommandPath {
         RunCommands operation = sequence.operation();
         if (sequence.isStaged()) {
             return Delivery.AT_COMMIT;
+        } else if (call.mode().isBatched()) {
+            return Delivery.BATCH;
         } else if (targets.isSingleNode()) {
             return Delivery.NONE;
         } else if (operation.requests().size() == 1

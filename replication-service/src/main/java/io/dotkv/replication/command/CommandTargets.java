@@ -78,4 +78,19 @@ interface CommandTargets {
     default HomeEpoch epochOf(PartitionId partition, KeyRequest request) {
         return isFenced(partition, request) ? epochOf(partition) : HomeEpoch.NONE;
     }
+
+    /** Whether homes commit their commands in batches. */
+    default boolean usesBatches() {
+        return false;
+    }
+
+    /** Whether the commands of two partitions can be in one batch. */
+    default boolean haveSameReplicas(PartitionId some, PartitionId other) {
+        return true;
+    }
+
+    /** How many replicas a committed batch has; 0 if its changes also have to be sent to further ones. */
+    default int copiesOfBatch(PartitionId partition) {
+        return 0;
+    }
 }

@@ -71,6 +71,7 @@ final class DirectStep extends Timers.Alarm {
                                         Requests.Execute.Retries.NONE,
                                         operation.staged() == null ? Durability.AT_ONCE : Durability.UNDOABLE)
                                 .in(epoch)
+                                .withIf(!epoch.isNone() && targets.usesBatches(), Option.BATCHED)
                                 .withIf(targets.isLocal(), Option.LOCAL)
                                 .withIf(!targets.isSingleNode(), Option.MAY_LACK_EXPIRY),
                         operation.deadlineNanos()),

@@ -7,12 +7,14 @@ import io.dotkv.commands.Executed;
 import io.dotkv.commands.KeyRequest;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.ProgramEpochs.Use;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.api.StagedWrites;
+import io.dotkv.replication.commit.ReceiptSearch;
 import io.dotkv.replication.coordinate.Copies;
 import io.dotkv.replication.coordinate.ExpiryCatchUp;
 import io.dotkv.replication.coordinate.KeyCatchUp;
@@ -21,13 +23,17 @@ import io.dotkv.replication.coordinate.PendingSpread;
 import io.dotkv.replication.coordinate.RequestPorts;
 import io.dotkv.replication.coordinate.RunningCoordination;
 import io.dotkv.replication.coordinate.SpreadRequest;
+import io.dotkv.replication.route.CallTickets;
 import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
+import io.dotkv.storage.api.CallReceipt;
+import io.dotkv.storage.api.CallTicket;
 import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.HomeEpoch;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PackedWrites;
+import io.dotkv.storage.api.ReceiptReplies;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.StampedWrite;
@@ -73,6 +79,9 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
     private volatile TopologyTargets targets;
 
     private volatile @Nullable EarlySpread early;
+    /** Whether the answer to the last call has come from its receipt, which has no deltas to send. */
+    private volatile boolean isFromReceipt;
+
     private final EpochCheck epochs;
 
     /** The spreads of this call begin before the next call does. */
@@ -89,7 +98,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
     private final AtomicReference<@Nullable Awaited> awaited = new AtomicReference<>();
 
     /** The call that is under way, and the event that ends it if its replica stops answering heartbeats. */
-    private record Awaited(ReplicaClient replica, long sentNanos, Supplier<List<CommandEffect>> onSilence) {}
+    private record Awaited(ReplicaClient replica, long sentNanos, boolean hasTicket, Runnable onSilence) {}
 
     private PendingCommands(
             CommandSequence sequence, TopologyTargets targets, long sizeBytes, RequestPorts port, StrayLatches strays) {
@@ -173,8 +182,11 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
             return;
         }
         Awaited call = awaited.get();
-        if (call != null && nowNanos - call.sentNanos > OVERDUE_NANOS && call.replica.isSilent() && giveUp(call)) {
-            ended(call.onSilence);
+        if (call != null
+                && nowNanos - call.sentNanos > OVERDUE_NANOS
+                && (call.hasTicket || call.replica.isSilent())
+                && giveUp(call)) {
+            call.onSilence.run();
         }
         decide(List::of, nextLookNanos(nowNanos));
     }
@@ -191,7 +203,11 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
     }
 
     private Awaited await(ReplicaClient replica, Supplier<List<CommandEffect>> onSilence) {
-        Awaited call = new Awaited(replica, port.clock().monotonicNanos(), onSilence);
+        return await(replica, false, () -> ended(onSilence));
+    }
+
+    private Awaited await(ReplicaClient replica, boolean hasTicket, Runnable onSilence) {
+        Awaited call = new Awaited(replica, port.clock().monotonicNanos(), hasTicket, onSilence);
         awaited.set(call);
         return call;
     }
@@ -235,9 +251,17 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
         }
         Topology topology = targets.topology();
         ReplicaClient replica = topology.replica(call.node());
+        List<? extends KeyRequest> requests = operation.requests().subList(call.from(), call.from() + call.count());
+        CallTickets tickets = targets.homes().tickets();
+        CallTicket ticket = call.mode().isBatched()
+                        && targets.needsTicket(call.node())
+                        && Iterables.any(requests, KeyRequest::writes)
+                ? tickets.next(topology)
+                : null;
+        isFromReceipt = false;
         Requests.Execute request = new Requests.Execute(
                 topology.placement(),
-                operation.requests().subList(call.from(), call.from() + call.count()),
+                requests,
                 operation.id().plus(call.from()),
                 operation.holder(),
                 operation.instantMillis(),
@@ -245,11 +269,12 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
                 operation.deadlineNanos(),
                 CommandPath.deliveryOf(sequence, call, targets) == CommandPath.Delivery.EARLY
                         ? staged -> spreadEarly(call, staged)
-                        : null, null);
+                        : null,
+                ticket);
         if (operation.holder() != 0 && !targets.isSingleNode()) {
             releaseStrays(request, call.node());
         }
-        Awaited answer = await(replica, () -> failed(call, request, Outcome.unknown("it is silent")));
+        Awaited answer = await(replica, ticket != null, () -> lost(call, request, Outcome.unknown("it is silent")));
         replica.execute(request, outcome -> {
             topology.saw(outcome);
             EarlySpread sending = early;
@@ -257,12 +282,58 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
                 sending.originAnswered(outcome);
             }
 
-            if (!(outcome instanceof Outcome.Done<List<Execution>>(List<Execution> executions))) {
-                answered(answer, () -> failed(call, request, outcome));
-            } else if (awaited.compareAndSet(answer, null)) {
-                confirm(call, request.requests().subList(0, executions.size()), withinRoom(request, executions));
+            if (!awaited.compareAndSet(answer, null)) {
+                return;
+            } else if (outcome instanceof Outcome.Unknown) {
+                lost(call, request, outcome);
+            } else {
+                take(call, request, outcome);
             }
         });
+    }
+
+    private void take(CommandEffect.Execute call, Requests.Execute request, Outcome<List<Execution>> outcome) {
+        if (request.ticket() != null) {
+            targets.homes().tickets().end(request.ticket());
+        }
+        if (outcome instanceof Outcome.Done<List<Execution>>(List<Execution> executions)) {
+            confirm(call, request.requests().subList(0, executions.size()), withinRoom(request, executions));
+        } else {
+            ended(() -> failed(call, request, outcome));
+        }
+    }
+
+    /** Replaces a lost answer by what the receipt of the call says. */
+    private void lost(CommandEffect.Execute call, Requests.Execute request, Outcome<List<Execution>> unknown) {
+        CallTicket ticket = request.ticket();
+        if (ticket == null) {
+            take(call, request, unknown);
+            return;
+        }
+        PartitionId partition =
+                targets.partitionOf(request.requests().getFirst().key());
+        var _ = new ReceiptSearch(ticket, partition, operation.deadlineNanos(), targets.homes(), port)
+                .start()
+                .thenAccept(receipt -> {
+                    isFromReceipt = true;
+                    take(
+                            call,
+                            request,
+                            switch (receipt.fate()) {
+                                case ANSWERED -> executionsOf(receipt, request);
+                                case CANCELLED ->
+                                    Outcome.refused(new Refusal(Refusal.Reason.UNREACHABLE, 0, unknown.trouble()));
+                                case UNKNOWN -> unknown;
+                            });
+                });
+    }
+
+    private static Outcome<List<Execution>> executionsOf(CallReceipt receipt, Requests.Execute request) {
+        try {
+            return Outcome.done(ReceiptReplies.executionsOf(receipt, request.requests()));
+        } catch (MalformedException e) {
+            return Outcome.unknown("its receipt cannot be read: " + e.getMessage());
+        }
     }
 
     private List<CommandEffect> failed(
@@ -316,6 +387,9 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
         if (!Iterables.any(ran, Command.class::isInstance)) {
             // A latch tells nothing about data.
             taker.accept(null);
+        } else if (hasChanged && call.mode().isBatched()) {
+            // The commit of the batch shows that no other home had run commands.
+            var _ = seen.thenAccept(isAtMajority -> taker.accept(isAtMajority ? null : SeenWrites.TROUBLE));
         } else if (hasChanged && !sequence.isStaged()) {
             epochs.confirm(uses, taker);
         } else {
@@ -438,6 +512,16 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
     }
 
     private void spread(CommandEffect.Spread change) {
+        if (Objects.requireNonNull(lastAnswered).call().mode().isBatched()) {
+            Execution execution = change.execution();
+            var _ = new BeyondBatch(targets, operation.deadlineNanos(), this)
+                    .send(
+                            List.of(new PackedWrites.Write(
+                                    Objects.requireNonNull(execution.delta()), execution.requestId())),
+                            !isFromReceipt)
+                    .thenAccept(copies -> ended(() -> coordination.spread(change, copies)));
+            return;
+        }
         Consumer<Result<Integer>> counted = confirming(List.of(change), copies -> coordination.spread(change, copies));
         Consumer<Result<Copies>> onEnd =
                 copies -> counted.accept(copies.map(each -> each.replicas().size()));

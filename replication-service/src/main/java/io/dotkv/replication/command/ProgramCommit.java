@@ -14,6 +14,8 @@ import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.HomeEpoch;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -44,9 +46,9 @@ final class ProgramCommit {
             request.epochs().broken();
             return Result.refused(undone("its latches have expired"));
         }
-        CompletionStage<Result<Integer>> all = PartCommit.start(this, parts.getFirst(), port);
+        CompletionStage<Result<Integer>> all = commit(parts.getFirst(), port);
         for (List<StagedWrites.Write> part : parts.subList(1, parts.size())) {
-            all = all.thenCombine(PartCommit.start(this, part, port), ProgramCommit::both);
+            all = all.thenCombine(commit(part, port), ProgramCommit::both);
         }
         return all.thenApply(result -> {
             // The program may run again only if no part can take effect.
@@ -55,6 +57,19 @@ final class ProgramCommit {
             }
             return result;
         });
+    }
+
+    private CompletionStage<Result<Integer>> commit(List<StagedWrites.Write> part, RequestPorts port) {
+        int home = part.getFirst().delta().events().getFirst().actor().node();
+        SortedMap<PartitionId, HomeEpoch> epochs = new TreeMap<>();
+        for (ProgramEpochs.Use use : usesOf(part)) {
+            if (use.epoch().home() == home) {
+                epochs.put(use.partition(), use.epoch());
+            }
+        }
+        return targets.usesBatches() && !epochs.isEmpty()
+                ? BatchedCommit.start(this, part, epochs, port)
+                : PartCommit.start(this, part, port);
     }
 
     private static Result<Integer> both(Result<Integer> some, Result<Integer> other) {

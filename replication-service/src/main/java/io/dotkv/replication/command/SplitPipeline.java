@@ -34,7 +34,7 @@ final class SplitPipeline {
     private static final long FRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(RunCommands.LATCH_MILLIS) / 2;
 
     private final RunCommands operation;
-    private final List<NodeId> homes;
+    private final List<CommandPath.Place> homes;
     private final SequenceRunner runner;
     private final Clock clock;
     private final long holder;
@@ -43,7 +43,7 @@ final class SplitPipeline {
      * @param homes the home of each command that takes part. These are the pipeline's first commands, and later
      *     commands are not begun
      */
-    SplitPipeline(RunCommands operation, List<NodeId> homes, SequenceRunner runner, Clock clock) {
+    SplitPipeline(RunCommands operation, List<CommandPath.Place> homes, SequenceRunner runner, Clock clock) {
         this.operation = operation;
         this.homes = homes;
         this.runner = runner;
@@ -127,7 +127,7 @@ final class SplitPipeline {
             Key key = operation.requests().get(index).key();
             if (isMeant.test(key)) {
                 commands.add(new LatchRequest(action, key));
-                nodes.add(homes.get(index));
+                nodes.add(homes.get(index).home());
             }
         }
         return runner.runUnordered(operation.with(commands, operation.id(), holder), nodes);

@@ -1,7 +1,9 @@
 package io.dotkv.replication.command;
 
+import com.google.common.collect.ImmutableSet;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.KeyRequest;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
@@ -166,5 +168,46 @@ record TopologyTargets(Topology topology, Consistency level, LagCheck lag, Homes
     /** The replica that comes first for a key, reachable or not, so that all nodes choose the same replica. */
     NodeId firstOf(Key key) {
         return topology.ranked(partitionOf(key), level).getFirst().node();
+    }
+
+    @Override
+    public boolean usesBatches() {
+        return topology.supports(Feature.BATCHES);
+    }
+
+    @Override
+    public boolean haveSameReplicas(PartitionId some, PartitionId other) {
+        return hasCommonHome() || topology.ranked(some, level).containsAll(topology.ranked(other, level));
+    }
+
+    @Override
+    public int copiesOfBatch(PartitionId partition) {
+        return topology.hasRegions() || needsAll() ? 0 : majorityOf(partition);
+    }
+
+    int majorityOf(PartitionId partition) {
+        return topology.ranked(partition, level).size() / 2 + 1;
+    }
+
+    boolean needsAll() {
+        return level == Consistency.ALL;
+    }
+
+    /** Whether a call to a home can lose its answer while this process lives on. */
+    boolean needsTicket(NodeId home) {
+        return !runsWithoutWriteIds(home);
+    }
+
+    /** What the commands have in common that can travel in one call; null as for {@link #nodeOf}. */
+    CommandPath.@Nullable Place placeOf(KeyRequest command) {
+        NodeId node = nodeOf(command);
+        PartitionId partition = partitionOf(command.key());
+        return node == null
+                ? null
+                : new CommandPath.Place(
+                        node,
+                        usesBatches() && isFenced(partition)
+                                ? ImmutableSet.copyOf(topology.ranked(partition, level))
+                                : ImmutableSet.of());
     }
 }

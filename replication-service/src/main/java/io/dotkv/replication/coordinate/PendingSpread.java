@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -143,6 +144,25 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
     public void startStaged(NodeId origin) {
         opened();
         start(indexOf(origin), targets.candidates().reachable());
+    }
+
+    /** Begins the spread of a delta that the replicas of the commands' region get in a batch. */
+    public void startFar() {
+        startWithout(replica -> replica.region().equals(topology().region()));
+    }
+
+    /** Begins the spread of a delta that no replica has confirmed. */
+    public void startAtAll() {
+        startWithout(_ -> false);
+    }
+
+    private void startWithout(Predicate<ReplicaClient> hasDelta) {
+        List<NodeId> confirmed = targets.replicas().stream()
+                .filter(hasDelta)
+                .map(ReplicaClient::node)
+                .toList();
+        decide(() -> spread.resume(new DeltaSpread.Progress(
+                confirmed, topology().agreement().state().version(), false)));
     }
 
     public void originAnswered(NodeId origin, Outcome<Confirmation> outcome) {

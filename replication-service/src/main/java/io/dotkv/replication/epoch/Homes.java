@@ -10,6 +10,7 @@ import io.dotkv.replication.api.HomeHistory;
 import io.dotkv.replication.api.ProgramEpochs.Use;
 import io.dotkv.replication.api.ReplicationPorts;
 import io.dotkv.replication.api.Result;
+import io.dotkv.replication.route.CallTickets;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.EpochRequest;
@@ -37,6 +38,7 @@ public final class Homes {
     private final ReplicationPorts ports;
     private final Clock clock;
     private final HomeChanges changes;
+    private final CallTickets tickets;
     private final ConcurrentMap<PartitionId, Long> doubtedNanos = new ConcurrentHashMap<>();
     private volatile LeaseTable leases = new LeaseTable(0);
     private volatile @Nullable Topology topology;
@@ -48,6 +50,7 @@ public final class Homes {
         this.ports = ports;
         this.clock = ports.clock();
         this.changes = new HomeChanges(clock);
+        this.tickets = new CallTickets(() -> ports.random().nextLong());
     }
 
     /** Takes a topology before any command uses it. On the scheduler of the layer. */
@@ -217,6 +220,11 @@ public final class Homes {
                                         Failure.Reason.LEVEL_LOST,
                                         subject.get() + " has an unknown outcome (" + verdict.trouble()
                                                 + "). It may have been applied, or may still be."))));
+    }
+
+    /** The tickets for the calls to these homes. */
+    public CallTickets tickets() {
+        return tickets;
     }
 
     public Clock clock() {

@@ -1,6 +1,5 @@
 package io.dotkv.replication.local;
 
-import io.dotkv.kernel.Feature;
 import io.dotkv.cluster.api.Cluster;
 import io.dotkv.cluster.api.ClusterMessages;
 import io.dotkv.cluster.api.ClusterView;
@@ -9,6 +8,7 @@ import io.dotkv.commands.Executed;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
@@ -454,7 +454,11 @@ public final class LocalReplication implements Replication, AutoCloseable {
      */
     public CompletionStage<Void> drain() {
         return CompletableFuture.allOf(
-                requests.admission().close().thenCompose(_ -> links.drain()).toCompletableFuture(),
+                requests.admission()
+                        .close()
+                        .thenCompose(_ -> own == null ? CompletableFuture.completedFuture(null) : own.drain())
+                        .thenCompose(_ -> links.drain())
+                        .toCompletableFuture(),
                 evictor.drain().toCompletableFuture(),
                 scans.admission().close().toCompletableFuture());
     }

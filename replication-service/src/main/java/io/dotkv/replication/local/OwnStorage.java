@@ -17,6 +17,7 @@ import io.dotkv.replication.api.ScrubJob;
 import io.dotkv.replication.api.ScrubListener;
 import io.dotkv.replication.api.ScrubReport;
 import io.dotkv.replication.command.ProgramResend;
+import io.dotkv.replication.commit.BatchSender;
 import io.dotkv.replication.converge.Convergence;
 import io.dotkv.replication.converge.RowRepairer;
 import io.dotkv.replication.coordinate.PendingWrite;
@@ -71,6 +72,7 @@ final class OwnStorage implements RowCheck.Mender {
     private final Handoff handoff;
     private final HintedHandoff hints;
     private final ProgramResend programs;
+    private final BatchSender batches;
     private @Nullable Topology topology;
     private boolean reachable = true;
     private boolean ticking;
@@ -92,6 +94,7 @@ final class OwnStorage implements RowCheck.Mender {
         this.rebalance = new RebalanceWork(cluster, ports);
         this.hints = new HintedHandoff(storage, cluster, ports);
         this.programs = new ProgramResend(ports.clock());
+        this.batches = new BatchSender(storage, requests, ports.scheduler());
         this.handoff = new Handoff(storage, ports, done -> carryOut(bootstrap.handedOver(done, nowNanos())));
     }
 
@@ -186,6 +189,11 @@ final class OwnStorage implements RowCheck.Mender {
         return scrubber.order(job, listener);
     }
 
+    /** Any thread. */
+    CompletionStage<Void> drain() {
+        return batches.drain();
+    }
+
     void stop() {
         stopped = true;
         scrubber.stop();
@@ -226,6 +234,9 @@ final class OwnStorage implements RowCheck.Mender {
                     }
                     boolean wasReady = assigned;
                     carryOut(bootstrap.assigned(outcome, nowNanos()));
+                    if (assigned && !wasReady && topology != null) {
+                        batches.tick(topology);
+                    }
                     if (assigned && !wasReady && !votes) {
                         // Pulls from before the boot do not count for a vote.
                         pullNow(false);
@@ -273,6 +284,7 @@ final class OwnStorage implements RowCheck.Mender {
         if (bootstrap.isAssigned()) {
             if (topology != null) {
                 programs.tick(topology);
+                batches.tick(topology);
             }
             convergence.tick();
             repairer.tick();

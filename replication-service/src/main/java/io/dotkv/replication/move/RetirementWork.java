@@ -4,12 +4,15 @@ import io.dotkv.cluster.api.Agreement;
 import io.dotkv.cluster.api.Cluster;
 import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.cluster.api.state.RetirementChange;
+import io.dotkv.kernel.Actor;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.ReplicationPorts;
 import io.dotkv.replication.route.GatheredAnswers;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
+import io.dotkv.storage.api.BatchCall;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.Requests;
@@ -119,7 +122,11 @@ public final class RetirementWork {
         if (change.isEmpty()) {
             end(false);
         } else if (change.get() instanceof RetirementChange.Open open) {
-            afterFallbacks(target, fenced -> new RetirementChange.Open(open.retirement(), open.layout(), fenced));
+            afterBatches(
+                    target,
+                    List.copyOf(answers.keySet()),
+                    () -> afterFallbacks(
+                            target, fenced -> new RetirementChange.Open(open.retirement(), open.layout(), fenced)));
         } else if (change.get() instanceof RetirementChange.RaiseFloor raise) {
             afterFallbacks(target, _ -> raise);
         } else {
@@ -139,13 +146,13 @@ public final class RetirementWork {
     private void afterFallbacks(RetirementDecision.Target target, LongFunction<RetirementChange> step) {
         Topology current = Objects.requireNonNull(topology);
         Agreement agreement = current.agreement();
-        Runnable fence = () -> askFallbacks(
-                current,
+        Runnable fence = () -> askAll(
+                current.keepers(),
                 new Requests.FenceHints(target.first()),
                 (_, kept) -> kept == 0,
                 () -> propose(agreement, step.apply(agreement.state().version())));
-        askFallbacks(
-                current,
+        askAll(
+                current.keepers(),
                 new Requests.Clocks(target.replicas().keySet()),
                 (node, clocks) -> clocks.stream()
                         .allMatch(
@@ -153,10 +160,23 @@ public final class RetirementWork {
                 fence);
     }
 
-    /** Runs {@code next} if the answer of each fallback passes {@code isGood}, and ends the round otherwise. */
-    private <T> void askFallbacks(Topology current, StorageCall<T> call, BiPredicate<NodeId, T> isGood, Runnable next) {
+    /** Runs {@code next} if no replica holds a batch of the actors, whose events the clocks may not show yet. */
+    private void afterBatches(RetirementDecision.Target target, List<ReplicaClient> replicas, Runnable next) {
+        Actor first = target.first();
+        askAll(
+                Objects.requireNonNull(topology).supports(Feature.BATCHES) ? replicas : List.of(),
+                new BatchCall.ListHeld(nowNanos() + GIVE_UP_NANOS),
+                (_, held) -> held.stream()
+                        .map(each -> each.header().id().origin())
+                        .noneMatch(origin -> origin.node() == first.node() && origin.boot() < first.boot()),
+                next);
+    }
+
+    /** Runs {@code next} if the answer of each storage passes {@code isGood}, and ends the round otherwise. */
+    private <T> void askAll(
+            List<ReplicaClient> storages, StorageCall<T> call, BiPredicate<NodeId, T> isGood, Runnable next) {
         long roundNanos = askedNanos;
-        GatheredAnswers.ask(current.keepers(), surroundings.scheduler(), GatheredAnswers.calling(call), answers -> {
+        GatheredAnswers.ask(storages, surroundings.scheduler(), GatheredAnswers.calling(call), answers -> {
             if (!isAsking || askedNanos != roundNanos) {
                 return;
             }

@@ -6,6 +6,8 @@ import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.Row;
 import io.dotkv.replication.api.ReplicationSettings;
+import io.dotkv.storage.api.BatchCall;
+import io.dotkv.storage.api.CommandBatch;
 import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.HomeCall;
@@ -254,7 +256,7 @@ public final class ReplicaClient {
         sendDeltas(request, request.writes().weightBytes(), taker);
     }
 
-    private void sendDeltas(StorageCall<Confirmation> request, long size, Consumer<Outcome<Confirmation>> taker) {
+    private <R> void sendDeltas(StorageCall<R> request, long size, Consumer<Outcome<R>> taker) {
         if (enter(size)) {
             appliesBegun.incrementAndGet();
             finish("apply", request, size, outcome -> {
@@ -263,6 +265,15 @@ public final class ReplicaClient {
             });
         } else {
             taker.accept(full());
+        }
+    }
+
+    public void replicate(BatchCall.Replicate call, Consumer<Outcome<BatchCall.Ack>> taker) {
+        CommandBatch batch = call.batch();
+        if (batch == null) {
+            onEnd(storage.call(call), taker);
+        } else {
+            sendDeltas(call, batch.encode().length(), taker);
         }
     }
 
@@ -278,7 +289,7 @@ public final class ReplicaClient {
         send("execute", request, request.sizeBytes(), taker);
     }
 
-    public <R> void callHome(HomeCall<R> call, Consumer<Outcome<R>> taker) {
+    public <R> void callHome(StorageCall.Timed<R> call, Consumer<Outcome<R>> taker) {
         send("execute", call, 0, taker);
     }
 

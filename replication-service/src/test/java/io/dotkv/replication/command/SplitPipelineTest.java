@@ -2,6 +2,8 @@ package io.dotkv.replication.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Lists;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.KeyRequest;
@@ -84,7 +86,11 @@ class SplitPipelineTest {
         List<NodeId> homes = operation.requests().stream()
                 .map(command -> new NodeId(keyOf(command).substring(0, 1)))
                 .toList();
-        return new SplitPipeline(operation, homes, this::answer, time)
+        return new SplitPipeline(
+                        operation,
+                        Lists.transform(homes, home -> new CommandPath.Place(home, ImmutableSet.of())),
+                        this::answer,
+                        time)
                 .start().toCompletableFuture().join().orElseThrow().stream()
                         .map(result -> result instanceof Result.Done
                                 ? ((Reply.Status) result.orElseThrow().reply()).text()

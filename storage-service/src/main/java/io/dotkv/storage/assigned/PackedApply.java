@@ -1,6 +1,5 @@
 package io.dotkv.storage.assigned;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.PartitionId;
@@ -96,13 +95,8 @@ final class PackedApply implements Task {
     /** Whether the replica has a write of a program already. It is not applied again, because it may be void. */
     private boolean isKnown(int index) {
         PackedWrites.Write write = request.writes().all().get(index);
-        return write.requestId().isEmpty() && has(places.get(index).replica(), write.delta());
-    }
-
-    private static boolean has(Replica replica, Delta delta) {
-        return Iterables.all(delta.events(), replica::has)
-                && Iterables.all(delta.parts(), part -> has(replica, part))
-                && delta.history().map(record -> has(replica, record)).orElse(true);
+        return write.requestId().isEmpty()
+                && places.get(index).replica().replicatedWrites().hasWhole(write.delta());
     }
 
     /** Whether all writes can be staged now. If not, this method has refused the task or made it wait for a holder. */

@@ -15,6 +15,7 @@ import io.dotkv.storage.api.WriteId;
 import io.dotkv.storage.api.feed.HistoryRecord;
 import io.dotkv.storage.hold.Blocker;
 import io.dotkv.storage.hold.Holders;
+import io.dotkv.storage.program.StagedProgram;
 import io.dotkv.storage.program.StagedPrograms;
 import io.dotkv.storage.replica.Quarantine;
 import io.dotkv.storage.replica.Replica;
@@ -256,7 +257,10 @@ public final class ReplicaWrites {
                 return null;
             }
             if (rows.whole().isPresent()) {
-                return programs.undecidedAt(found.replica(), state::partitionOf);
+                StagedProgram undecided = programs.undecidedAt(found.replica(), state::partitionOf);
+                return undecided == null
+                        ? null
+                        : undecided.beforeNextBatch(found.replica().holds());
             }
             return rows.deltas().stream()
                     .map(delta -> blocker(found, delta.key()))

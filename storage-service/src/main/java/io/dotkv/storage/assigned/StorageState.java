@@ -38,6 +38,7 @@ public final class StorageState {
     private final @Nullable Replica[] replicas;
     private final List<Replica> held;
     private final BitSet joining = new BitSet();
+    private final Map<PartitionId, List<Integer>> peers = new LinkedHashMap<>();
     private final List<Shard> shards;
     private final AtomicLongMap<Refusal.Reason> refusals;
     private final KeyEstimate keyEstimate;
@@ -83,6 +84,10 @@ public final class StorageState {
             replicas[replica.partition().number()] = replica;
         }
         assignment.held().forEach(each -> joining.set(each.partition().number(), each.joining()));
+        assignment
+                .held()
+                .forEach(each -> peers.put(
+                        each.partition(), each.peers().stream().sorted().toList()));
     }
 
     public KeyEstimate keyEstimate() {
@@ -162,6 +167,16 @@ public final class StorageState {
                 && replica.maintenance().peers().isFar(leaf.dot().actor().node());
     }
 
+    /** The other members that have a replica of a held partition, in ascending order. */
+    public List<Integer> peersOf(PartitionId partition) {
+        return peers.getOrDefault(partition, List.of());
+    }
+
+    /** The shard that writes a partition, or would if the storage held it. */
+    public Shard shardOf(PartitionId partition) {
+        return shards.get(shardOf(partition, shards.size()));
+    }
+
     public int shardCount() {
         return shards.size();
     }
@@ -239,6 +254,10 @@ public final class StorageState {
 
     public Refusal homeMoves() {
         return refuse(Refusal.Reason.STALE_PLACEMENT, "the home of commands moves away from node " + assignment.node());
+    }
+
+    public Refusal recovers() {
+        return refuseHere(Refusal.Reason.STALE_PLACEMENT, "the replicas have yet to decide on earlier commands");
     }
 
     public Refusal epochEnded() {

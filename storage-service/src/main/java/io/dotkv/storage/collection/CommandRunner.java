@@ -1,6 +1,5 @@
 package io.dotkv.storage.collection;
 
-import io.dotkv.commands.verbs.PendingPop;
 import com.google.common.primitives.Longs;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
@@ -8,6 +7,7 @@ import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.Slot;
+import io.dotkv.commands.verbs.PendingPop;
 import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
@@ -86,7 +86,7 @@ public final class CommandRunner {
 
         /** Whether a former home may have run the command, although a quorum knows nothing of that. */
         private boolean isRepeatedByHome() {
-            return mode.has(Requests.Execute.Option.HAS_ASKED) && !mode.epoch().isNone();
+            return mode.has(Requests.Execute.Option.HAS_ASKED) && !mode.epoch().isNone() && !mode.isBatched();
         }
 
         private Attempt atPresent() {
@@ -168,7 +168,10 @@ public final class CommandRunner {
             Reply reply;
             try (state) {
                 reply = replyOf(
-                        isPending ? PendingPop.with(command, popRow.leaves().getFirst().payload()) : command,
+                        isPending
+                                ? PendingPop.with(
+                                        command, popRow.leaves().getFirst().payload())
+                                : command,
                         new Slot(
                                 state, edit, attempt.nowMillis, attempt.id, maxValueBytes, Slot.writerOf(attempt.own)));
             }
@@ -179,7 +182,9 @@ public final class CommandRunner {
             if (popKey != null && isPending && edit.isEmpty() && endsPop(command, reply)) {
                 // The queue gets no event, which would end a WATCH of it.
                 String requestId = requestIdOf(command, attempt);
-                Delta delta = new Change(command, state, edit, attempt).writeOf(popKey, popRow).stageSmallDelete(requestId);
+                Delta delta = new Change(command, state, edit, attempt)
+                        .writeOf(popKey, popRow)
+                        .stageSmallDelete(requestId);
                 return Execution.staged(reply, Executed.Effect.NONE, delta, requestId);
             }
             if (reply instanceof Reply.Failed || edit.isEmpty()) {
@@ -431,6 +436,11 @@ public final class CommandRunner {
                     edit.expiry().orElse(0),
                     null,
                     ExpiryRole.SETS);
+            if (rows.staging().rollbackLog().isRecording()) {
+                Delta delta = rows.plainPuts().deltaOf(key, leaf, old, requestId.isEmpty() ? null : ownAttempt());
+                rows.join(delta, state.row());
+                return delta;
+            }
             return rows.plainPuts()
                     .coordinate(key, leaf, old, WriteId.of(requestId, key), ownAttempt())
                     .delta();

@@ -91,6 +91,11 @@ public final class Holders {
 
         /** Whether readers of the engine may see some changes of the program. */
         boolean isShown();
+
+        /** The blocker for a task that queues itself at the shard again, and has {@link Precedence} there. */
+        default Blocker beforeNextBatch(Holds holds) {
+            return this;
+        }
     }
 
     public Holders(Programs programs) {
@@ -104,11 +109,11 @@ public final class Holders {
         return switch (access) {
             case QUICK_READ -> undecided != null ? undecided : latchOrClaim(holds, row);
             case EVICTION -> program != null ? program : latchOrClaim(holds, row);
-            case PUT -> program;
-            case DELTA -> undecided;
+            case PUT -> program == null ? null : program.beforeNextBatch(holds);
+            case DELTA -> undecided == null ? null : undecided.beforeNextBatch(holds);
             case FAR_DELTA ->
                 undecided != null
-                        ? undecided
+                        ? undecided.beforeNextBatch(holds)
                         : holds.latches().ifUsed(Objects.requireNonNullElse(ElementRows.ownerOf(row), row));
             case EXPORT -> program != null && program.isShown() ? program : null;
         };
@@ -144,6 +149,15 @@ public final class Holders {
             return null;
         }
         return command.writes() || program.isUndecided() ? program : null;
+    }
+
+    /** The same for a command that may join this open batch. */
+    public @Nullable Blocker enter(Holds holds, Command command, long holder, Program batch, long nowNanos) {
+        Blocker blocker = enter(holds, command, holder, false, nowNanos);
+        if (blocker == null) {
+            return command.writes() && holds.precedence().isClaimed() ? holds.precedence() : null;
+        }
+        return blocker.equals(batch) ? null : blocker;
     }
 
     /**

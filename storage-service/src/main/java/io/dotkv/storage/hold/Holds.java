@@ -9,9 +9,9 @@ import java.util.function.Predicate;
  * @param isUndoable whether an atomic program that may still be undone has written this row, or another row of the same
  *     key, such as an element row. Called on the thread of the shard
  */
-public record Holds(Latches latches, Claims claims, Predicate<Key> isUndoable) {
+public record Holds(Latches latches, Claims claims, Precedence precedence, Predicate<Key> isUndoable) {
     public Holds(Predicate<Key> isUndoable) {
-        this(new Latches(), new Claims(), isUndoable);
+        this(new Latches(), new Claims(), new Precedence(), isUndoable);
     }
 
     /** Whether the replica has no latch and no claim. */

@@ -1,18 +1,23 @@
 package io.dotkv.storage.local;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
+import io.dotkv.commands.Command;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.Row;
+import io.dotkv.kernel.rules.RuleState;
 import io.dotkv.storage.api.Assignment;
 import io.dotkv.storage.api.AssignmentAck;
 import io.dotkv.storage.api.BatchCall;
 import io.dotkv.storage.api.DatabaseSize;
+import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.ExpiryListener;
 import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.JobKind;
 import io.dotkv.storage.api.MutationListener;
 import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.PackedWrites;
 import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
@@ -32,6 +37,10 @@ import io.dotkv.storage.assigned.ReplicaWrites;
 import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.cache.Caches;
 import io.dotkv.storage.collection.calls.CommandCalls;
+import io.dotkv.storage.commit.BatchCalls;
+import io.dotkv.storage.commit.BatchPorts;
+import io.dotkv.storage.commit.BatchWaits;
+import io.dotkv.storage.commit.HeldBatches;
 import io.dotkv.storage.expiry.ExpirySweep;
 import io.dotkv.storage.feed.watch.FeedReads;
 import io.dotkv.storage.hint.HintStore;
@@ -59,6 +68,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The local storage layer. Shards write the replicas, and any thread can read them.
@@ -97,6 +107,8 @@ public final class LocalStorage implements Storage {
     private final RoomCheck room;
     private final Caches caches;
     private final CommandCalls commands;
+    private final BatchCalls batches;
+    private final BatchWaits waits;
     private final Quarantine quarantine = new Quarantine();
     private final ChangeSignal signal = new ChangeSignal();
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -140,7 +152,19 @@ public final class LocalStorage implements Storage {
                 opener,
                 shards,
                 loss);
+        HeldBatches held = new HeldBatches(
+                engine, engineHealth, environment.clock(), environment.workers().timer());
+        BatchPorts ofBatches = new BatchPorts(
+                held,
+                programs,
+                quarantine,
+                assigned::state,
+                environment.clock(),
+                environment.workers().timer());
+        this.batches = new BatchCalls(ofBatches);
+        this.waits = new BatchWaits(ofBatches);
         opener.onOpen(replica -> {
+            replica.maintenance().awaitBatches(() -> held.unappliedOrigins(replica.partition()));
             replica.rollbackLog().alsoCover(programs::isUndecided, () -> hasStuckProgram(replica));
             replica.countConflictsIn(farConflicts);
             replica.expiry().readAheadBy(keys -> rowReaders.fetches().readAhead(keys, _ -> replica.partition()));
@@ -155,8 +179,9 @@ public final class LocalStorage implements Storage {
         this.room = new RoomCheck(engine);
         this.caches =
                 new Caches(engine, environment.clock(), settings.replicas().summaryBytes());
-        this.commands = new CommandCalls(quarantine, room::isLeft, caches, environment.clock(), programs);
+        this.commands = new CommandCalls(ofBatches, batches.home(), room::isLeft, caches);
         programs.start();
+        held.start();
         shards.forEach(Shard::start);
         this.periodic = new PeriodicWork(environment, engineHealth, assigned, loss, readers);
         periodic.start(settings, room);
@@ -167,6 +192,9 @@ public final class LocalStorage implements Storage {
         StorageState present = assigned.state();
         Refusal full = present == null || closed.get() ? null : room.refusal(present, call);
         if (full != null) {
+            if (call instanceof BatchCall.Replicate news) {
+                batches.takeNews(news);
+            }
             return refused(full);
         }
         return switch (call) {
@@ -177,12 +205,14 @@ public final class LocalStorage implements Storage {
                 rowReaders.readAhead(present, it.delta());
                 yield it.answeredBy(unlessClosed(state -> writes.apply(state, it)));
             }
+            case BatchCall<R> it -> {
+                if (it instanceof BatchCall.Replicate replicate && replicate.batch() != null) {
+                    expect(present, replicate.batch().writes());
+                }
+                yield unlessClosed(state -> batches.call(state, it));
+            }
             case Requests.ApplyAll it -> {
-                copies.request();
-                it.writes().all().forEach(write -> {
-                    caches.wrote(write.delta());
-                    rowReaders.readAhead(present, write.delta());
-                });
+                expect(present, it.writes().all());
                 yield it.answeredBy(unlessClosed(state -> writes.applyAll(state, it)));
             }
             case Requests.Paxos it -> {
@@ -191,15 +221,20 @@ public final class LocalStorage implements Storage {
             }
             case Requests.Execute it -> {
                 copies.request();
-                yield it.answeredBy(unlessClosed(state -> commands.call(state, it, rowReaders.ofCommands())));
+                yield it.answeredBy(execute(it));
             }
             case HomeCall.FindRemains it ->
-                it.answeredBy(byReader(state ->
-                        new RemainsSearch(engine, programs, hints, assigned, environment.clock()).find(state, it)));
+                it.answeredBy(waits.read(
+                        row -> RuleState.databaseOf(row) == it.database(),
+                        it.deadlineNanos(),
+                        () -> byReader(
+                                state -> new RemainsSearch(engine, programs, hints, assigned, environment.clock())
+                                        .find(state, it))));
             case HomeCall.FindFewKeys it ->
-                it.answeredBy(byReader(state -> new FewKeysSearch(engine, state, environment.clock()).find(it)));
-            case BatchCall<R> _ ->
-                unlessClosed(state -> CompletableFuture.completedFuture(Outcome.refused(state.homeMoves())));
+                it.answeredBy(waits.read(
+                        row -> it.databases().contains(RuleState.databaseOf(row)),
+                        it.deadlineNanos(),
+                        () -> byReader(state -> new FewKeysSearch(engine, state, environment.clock()).find(it))));
             case HomeCall<R> it -> {
                 // The self-check of a peer is no request.
                 if (!(it instanceof HomeCall.CheckLatches check
@@ -211,13 +246,24 @@ public final class LocalStorage implements Storage {
             case Requests.Assume it -> it.answeredBy(assume(it.assignment()));
             case Requests.DueGroups it -> it.answeredBy(answer(state -> done(paxos.dueGroups(state))));
             case Requests.Changes it -> it.answeredBy(changes(it));
-            case Requests.Scan it -> it.answeredBy(answer(state -> snapshotReads.scan(state, it)));
-            case Requests.Clocks it -> it.answeredBy(answer(state -> done(state.clocks(it.partitions()))));
-            case Requests.Absorb it -> it.answeredBy(absorb(it.message()));
+            case Requests.Scan it ->
+                it.answeredBy(waits.read(
+                        row -> it.placement() != 0 && row.bytes().startsWith(it.prefix()),
+                        it.deadlineNanos(),
+                        () -> answer(state -> snapshotReads.scan(state, it))));
+            case Requests.Clocks it ->
+                it.answeredBy(after(
+                        it.partitions().isEmpty() ? waits.briefly(_ -> true) : null,
+                        () -> answer(state -> done(state.clocks(it.partitions())))));
+            case Requests.Absorb it ->
+                it.answeredBy(it.message() instanceof PullMessage.End end ? absorbEnd(end) : absorb(it.message()));
             case Requests.Digest it -> it.answeredBy(answer(state -> snapshotReads.digest(state, it)));
             case Requests.Damaged it -> it.answeredBy(done(quarantine.first(DAMAGED_AT_ONCE)));
             case Requests.FindWrite it ->
-                it.answeredBy(unlessClosed(state -> writes.find(state, it, rowReaders.fetches())));
+                it.answeredBy(waits.read(
+                        it.key()::equals,
+                        it.deadlineNanos(),
+                        () -> unlessClosed(state -> writes.find(state, it, rowReaders.fetches()))));
             case Requests.Mend it -> it.answeredBy(unlessClosed(state -> writes.mend(state, it)));
             case Requests.KeepHint it -> it.answeredBy(byReader(state -> hintCalls.keep(state, it)));
             case Requests.NextHints it -> it.answeredBy(byReader(state -> hintCalls.next(state, it)));
@@ -233,6 +279,28 @@ public final class LocalStorage implements Storage {
                 it.answeredBy(byReader(state -> Outcome.done(StorageDescriber.usage(state, engine))));
             case Requests.Describe it -> it.answeredBy(describe());
         };
+    }
+
+    private void expect(@Nullable StorageState state, List<PackedWrites.Write> coming) {
+        copies.request();
+        for (PackedWrites.Write write : coming) {
+            caches.wrote(write.delta());
+            rowReaders.readAhead(state, write.delta());
+        }
+    }
+
+    /** Commands outside of epochs should see the commands that their client has run at the home just before. */
+    private CompletionStage<Outcome<List<Execution>>> execute(Requests.Execute call) {
+        CompletionStage<?> wait =
+                call.mode().epoch().isNone() && call.requests().getFirst() instanceof Command
+                        ? waits.briefly(row -> Iterables.any(
+                                call.requests(), each -> each.key().equals(row)))
+                        : null;
+        return after(wait, () -> unlessClosed(state -> commands.call(state, call, rowReaders.ofCommands())));
+    }
+
+    private static <T> CompletionStage<T> after(@Nullable CompletionStage<?> wait, Supplier<CompletionStage<T>> work) {
+        return wait == null ? work.get() : wait.thenCompose(_ -> work.get());
     }
 
     private CompletionStage<Outcome<AssignmentAck>> assume(Assignment assignment) {
@@ -276,12 +344,22 @@ public final class LocalStorage implements Storage {
 
     private CompletionStage<Outcome<Row>> read(Requests.Read request) {
         copies.request();
-        return answer(state -> rowReads.read(state, request));
+        return waits.read(
+                request.key()::equals, request.deadlineNanos(), () -> answer(state -> rowReads.read(state, request)));
     }
 
     @Override
     public void mutate(Requests.Mutate request, MutationListener listener) {
         copies.request();
+        CompletionStage<?> wait = waits.briefly(request.key()::equals);
+        if (wait == null) {
+            begin(request, listener);
+        } else {
+            var _ = wait.thenRun(() -> begin(request, listener));
+        }
+    }
+
+    private void begin(Requests.Mutate request, MutationListener listener) {
         StorageState state = assigned.state();
         StorageState.Lookup lookup = state == null
                 ? new StorageState.NotTaken(UNASSIGNED)
@@ -303,6 +381,13 @@ public final class LocalStorage implements Storage {
                 }
             }
         }
+    }
+
+    private CompletionStage<Outcome<Integer>> absorbEnd(PullMessage.End end) {
+        return answer(state -> batches.merge(state, end.partition(), end.terms())
+                .thenCompose(merged -> merged instanceof Outcome.Done
+                        ? absorb(end)
+                        : CompletableFuture.completedFuture(merged.map(_ -> 0))));
     }
 
     private CompletionStage<Outcome<Integer>> absorb(PullMessage pulled) {
@@ -350,7 +435,12 @@ public final class LocalStorage implements Storage {
     @Override
     public CompletionStage<Outcome<Integer>> pull(
             Requests.Pull request, Function<PullMessage, CompletionStage<?>> taker) {
-        return answer(state -> snapshotReads.pull(state, request, exportCheck(state), copies.sending(request, taker)));
+        return answer(state -> waits.donate(state, request)
+                .thenCompose(donation -> snapshotReads.pull(
+                        state,
+                        request,
+                        exportCheck(state).withholding(donation.withheld()),
+                        copies.sending(request, taker).compose(donation.stamp()))));
     }
 
     private boolean hasStuckProgram(Replica replica) {
@@ -479,6 +569,7 @@ public final class LocalStorage implements Storage {
             written &= shard.stop();
         }
         programs.close();
+        batches.close();
         if (readers.stop()) {
             snapshotReads.stop();
         }

@@ -1,14 +1,15 @@
 package io.dotkv.storage.local;
 
-import io.dotkv.kernel.collections.PopRow;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Marks;
 import io.dotkv.kernel.Row;
+import io.dotkv.kernel.collections.PopRow;
 import io.dotkv.kernel.types.Step;
 import io.dotkv.kernel.types.TypeChange;
+import io.dotkv.storage.api.BatchCall;
 import io.dotkv.storage.api.CacheRule;
 import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.PullMessage;
@@ -156,6 +157,8 @@ final class RoomCheck {
             return takes(level, state, apply.delta());
         } else if (call instanceof Requests.ApplyAll apply) {
             return apply.writes().all().stream().allMatch(write -> takes(level, state, write.delta()));
+        } else if (call instanceof BatchCall.Replicate replicate && replicate.batch() != null) {
+            return replicate.batch().writes().stream().allMatch(write -> takes(level, state, write.delta()));
         } else if (call instanceof Requests.Paxos paxos) {
             return takes(level, state, paxos.call());
         } else if (call instanceof Requests.Absorb absorb && absorb.message() instanceof PullMessage.Rows rows) {

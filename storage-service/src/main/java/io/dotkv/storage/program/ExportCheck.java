@@ -1,5 +1,6 @@
 package io.dotkv.storage.program;
 
+import com.google.common.collect.Sets;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.Clock;
@@ -28,6 +29,7 @@ public final class ExportCheck {
     private final Clock clock;
     private final long undoneBefore;
     private final long untilNanos;
+    private Set<PartitionId> withheld = Set.of();
 
     public ExportCheck(StagedPrograms programs, Function<Key, PartitionId> partitionOf, Clock clock) {
         this.programs = programs;
@@ -35,6 +37,12 @@ public final class ExportCheck {
         this.clock = clock;
         this.undoneBefore = programs.undone();
         this.untilNanos = clock.monotonicNanos() + WAIT_NANOS;
+    }
+
+    /** Holds these partitions back in any case. */
+    public ExportCheck withholding(Set<PartitionId> partitions) {
+        withheld = partitions;
+        return this;
     }
 
     /**
@@ -50,7 +58,7 @@ public final class ExportCheck {
         if (programs.undone() != undoneBefore) {
             return CompletableFuture.completedFuture(read);
         }
-        CompletionStage<Set<PartitionId>> all = CompletableFuture.completedFuture(Set.of());
+        CompletionStage<Set<PartitionId>> all = CompletableFuture.completedFuture(Sets.intersection(withheld, read));
         for (StagedProgram program : seen) {
             List<PartitionId> shared = program.isShown()
                     ? program.keys().stream()

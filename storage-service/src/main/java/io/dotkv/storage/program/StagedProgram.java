@@ -3,10 +3,11 @@ package io.dotkv.storage.program;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
-import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.PackedWrites;
 import io.dotkv.storage.api.ProgramId;
+import io.dotkv.storage.hold.Blocker;
 import io.dotkv.storage.hold.Holders;
+import io.dotkv.storage.hold.Holds;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.write.RollbackLog;
 import io.dotkv.storage.shard.Shard;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Function;
@@ -43,7 +45,7 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
 
     enum State {
         OPEN,
-        /** The program is being committed, made final or undone. */
+        /** The writes are in a batch that is undecided, or are being committed, made final or undone. */
         ENDING,
         /** Like {@link #UNREPLICATED}, but the program is undone if its epoch ends before a second replica has it. */
         TENTATIVE,
@@ -59,6 +61,13 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
 
     StagedProgram(long holder) {
         this.holder = holder;
+    }
+
+    /** For the writes of a batch of commands, which has neither a holder nor a lease. */
+    public static StagedProgram ofBatch() {
+        StagedProgram program = new StagedProgram(0);
+        program.state = State.ENDING;
+        return program;
     }
 
     long holder() {
@@ -117,17 +126,17 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
         return List.copyOf(keys);
     }
 
-    synchronized PackedWrites writes() {
+    public synchronized PackedWrites writes() {
         return new PackedWrites(writes);
     }
 
-    synchronized long heldBytes() {
+    public synchronized long heldBytes() {
         return heldBytes;
     }
 
     /** Whether a commit names this program, and counts as many writes as the program has made here. */
-    synchronized boolean isMeantBy(HomeCall.Commit commit) {
-        return hasId(commit.program()) && commit.writes() == writes.size();
+    synchronized boolean isMeantBy(ProgramId id, int count) {
+        return hasId(id) && count == writes.size();
     }
 
     synchronized boolean hasId(ProgramId id) {
@@ -148,7 +157,7 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
                         : replicas.containsKey(replica));
     }
 
-    synchronized boolean hasWritten(Key key) {
+    public synchronized boolean hasWritten(Key key) {
         return keys.contains(key);
     }
 
@@ -193,6 +202,28 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
             }
         }
         task.run();
+    }
+
+    @Override
+    public Blocker beforeNextBatch(Holds holds) {
+        return holder != 0
+                ? this
+                : task -> {
+                    Shard shard = replicas().sequencedEntrySet().stream()
+                            .filter(each -> each.getKey().holds().equals(holds))
+                            .map(Map.Entry::getValue)
+                            .findFirst()
+                            .orElse(null);
+                    if (shard == null) {
+                        await(task);
+                        return;
+                    }
+                    holds.precedence().begin();
+                    await(() -> {
+                        task.run();
+                        shard.submit(new MarkerTask(holds.precedence()::end));
+                    });
+                };
     }
 
     void wake() {

@@ -214,7 +214,9 @@ public final class StagedPrograms implements Holders.Programs {
         note(program, key, delta, undoBytes);
         byKey.put(key, program);
         if (isFirst) {
-            openByHolder.put(program.holder(), program);
+            if (program.holder() != 0) {
+                openByHolder.put(program.holder(), program);
+            }
             add(program);
         }
     }
@@ -242,7 +244,8 @@ public final class StagedPrograms implements Holders.Programs {
         }
     }
 
-    private void undo(StagedProgram program) {
+    /** Undoes a program, if it is open. */
+    public void undo(StagedProgram program) {
         if (beginEnd(program)) {
             rounds.insist(new Undo(program));
         }
@@ -269,8 +272,7 @@ public final class StagedPrograms implements Holders.Programs {
      * writes, than the program has here.
      */
     public boolean stageCommit(StagedProgram program, HomeCall.Commit commit) {
-        if (!program.isMeantBy(commit) || !beginEnd(program)) {
-            undo(program);
+        if (!seal(program, commit.program(), commit.writes())) {
             return false;
         }
         program.shown();
@@ -285,6 +287,22 @@ public final class StagedPrograms implements Holders.Programs {
             first.alsoPut(record.key(), record.program().encode().array());
         }
         return true;
+    }
+
+    /** Ends the writes of a program. Undoes it instead, and returns false, unless they are those that are named. */
+    public boolean seal(StagedProgram program, ProgramId id, int writes) {
+        boolean isSealed = program.isMeantBy(id, writes) && beginEnd(program);
+        if (!isSealed) {
+            undo(program);
+        }
+        return isSealed;
+    }
+
+    /** Undoes the writes of a batch that is void. */
+    public void undoSealed(StagedProgram program) {
+        if (!program.replicas().isEmpty()) {
+            rounds.insist(new Undo(program));
+        }
     }
 
     /** Calls {@code end} for each replica of the program, and has its shard write it. Returns the first replica. */

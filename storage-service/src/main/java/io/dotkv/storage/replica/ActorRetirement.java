@@ -83,10 +83,11 @@ final class ActorRetirement {
      * them.
      *
      * @param own who writes here; null while there is no boot
+     * @param unapplied dots of the actors about which nothing may be promised yet
      */
-    void retire(Retirements agreed, @Nullable Actor own, long nowNanos, long wallMillis) {
+    void retire(Retirements agreed, @Nullable Actor own, DotSet unapplied, long nowNanos, long wallMillis) {
         rows.answers().giveUpIf(covered -> RetiredActors.isOutdated(covered, partition, agreed));
-        retired.learn(agreed, log.clock(), rows.writeIds().awaited(nowNanos));
+        retired.learn(agreed, log.clock(), rows.writeIds().awaited(nowNanos).union(unapplied));
         for (Retirement retirement : retired.ready(log.clock())) {
             List<Key> showing;
             try {

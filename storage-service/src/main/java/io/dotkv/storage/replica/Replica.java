@@ -83,6 +83,8 @@ public final class Replica {
     private final RetriedCommands retries;
     private final EpochAcceptor epochs = new EpochAcceptor();
     private final UnconfirmedWrites unconfirmed = new UnconfirmedWrites();
+    private volatile HomeTerm homeTerm = HomeTerm.NONE;
+    private volatile long sinceVersion = Long.MAX_VALUE;
     private volatile boolean abandoned;
     private volatile boolean forgotten;
     private volatile boolean clearable;
@@ -266,6 +268,29 @@ public final class Replica {
     /** Any thread. */
     public EpochAcceptor epochs() {
         return epochs;
+    }
+
+    /** Any thread. */
+    public HomeTerm homeTerm() {
+        return homeTerm;
+    }
+
+    public void open(HomeTerm term) {
+        homeTerm = term;
+    }
+
+    /** Whether no other home has run commands since the last recovery of this one, with this number. Any thread. */
+    public boolean hasRecovered(int own, Clock clock) {
+        return epochs.gateFor(homeTerm.epoch(), own, clock) != EpochAcceptor.Gate.CLOSED;
+    }
+
+    /** The first version of the agreed state in which this process is known to have had the replica. Any thread. */
+    public long sinceVersion() {
+        return sinceVersion;
+    }
+
+    public synchronized void assignedIn(long version) {
+        sinceVersion = fence.isBootRecorded() ? Math.min(sinceVersion, version) : sinceVersion;
     }
 
     public GroupProposer proposer() {

@@ -17,6 +17,7 @@ import io.dotkv.storage.replica.write.EmptyDatabases;
 import io.dotkv.storage.replica.write.RowWriter;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +52,7 @@ public final class ReplicaMaintenance {
     private @Nullable Agreed lastAgreed;
     private DotSet lastClock = DotSet.EMPTY;
     private long lastClockNanos;
+    private Supplier<DotSet> unapplied = () -> DotSet.EMPTY;
     private volatile boolean watched;
     private volatile Isolation isolation = Isolation.NONE;
     private long watchedNanos;
@@ -178,8 +180,13 @@ public final class ReplicaMaintenance {
     public void retire(long nowNanos, long wallMillis) {
         Agreed now = agreed;
         if (isAtRest()) {
-            retirement.retire(now.retirements(), now.own(), nowNanos, wallMillis);
+            retirement.retire(now.retirements(), now.own(), unapplied.get(), nowNanos, wallMillis);
         }
+    }
+
+    /** Sets who knows a dot of each actor with batches that are held and not applied. Those actors are not retired. */
+    public void awaitBatches(Supplier<DotSet> origins) {
+        unapplied = origins;
     }
 
     /**

@@ -1,18 +1,19 @@
 package io.dotkv.storage.replica;
 
-import io.dotkv.kernel.collections.Kind;
-import io.dotkv.kernel.Feature;
-import io.dotkv.storage.collection.CollectionPorts;
+import com.google.common.collect.Iterables;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.ElementRows;
+import io.dotkv.kernel.collections.Kind;
 import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.api.RowRepair;
 import io.dotkv.storage.api.WriteId;
 import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.collection.CollectionPorts;
 import io.dotkv.storage.replica.pull.PullTaker;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.store.PartitionStore;
@@ -39,9 +40,11 @@ public final class ReplicatedWrites {
     private final PartitionStore store;
     private final Engine engine;
     private final long rangeBytes;
+    private boolean isCommitted;
 
     /** @param rangeBytes of how many bytes of own rows a range is joined in one batch */
-    ReplicatedWrites(CollectionPorts ports, ActorRetirement retirement, PullTaker pulls, Engine engine, long rangeBytes) {
+    ReplicatedWrites(
+            CollectionPorts ports, ActorRetirement retirement, PullTaker pulls, Engine engine, long rangeBytes) {
         this.rangeBytes = rangeBytes;
         this.rows = ports.rows();
         this.peers = ports.peers();
@@ -83,6 +86,35 @@ public final class ReplicatedWrites {
             }
         }
         return apply(write, WriteId.of(requestId, write.key()));
+    }
+
+    /** Whether the clock has all events of a write. */
+    public boolean hasWhole(Delta write) {
+        return Iterables.all(write.events(), rows.clock()::contains)
+                && Iterables.all(write.parts(), this::hasWhole)
+                && write.history().map(this::hasWhole).orElse(true);
+    }
+
+    /**
+     * Stages a write of a committed batch, and returns false if a retirement under way stands against it. The write may
+     * show leaves of retired actors, because its home has none that were discarded.
+     */
+    public boolean applyCommitted(Delta write, String requestId) throws DamagedRowException {
+        if (requestId.isEmpty() ? hasWhole(write) : areRetired(write.events())) {
+            return true;
+        }
+        isCommitted = true;
+        try {
+            return applyWhole(write, WriteId.toSend(requestId)) >= 0;
+        } finally {
+            isCommitted = false;
+        }
+    }
+
+    /** Gives an own write its write ids, when its batch is committed. */
+    public void name(Delta write, String requestId) {
+        write.parts().forEach(part -> rows.name(part, WriteId.ofPart(requestId, part)));
+        rows.name(write, WriteId.of(requestId, write.key()));
     }
 
     /** Whether {@link #applyWhole} is sure to take all of a write. */
@@ -141,7 +173,8 @@ public final class ReplicatedWrites {
     }
 
     private int join(Delta delta, boolean isWrite, boolean isFirst, Runnable tellNames) throws DamagedRowException {
-        if (retirement.showsRetired(delta)) {
+
+        if (!isCommitted && retirement.showsRetired(delta)) {
             return isWrite && hasApplied(delta) ? 0 : -1;
         }
         if (delta.history().isPresent() && rows.apply(delta.history().get()) < 0) {

@@ -64,6 +64,13 @@ public final class JointRounds {
         queue(task, all, false);
     }
 
+    /** The same for some shards. */
+    public void insist(Task task, Collection<Shard> shards) {
+        if (shards.size() != 1 || !shards.iterator().next().trySubmit(task)) {
+            queue(task, shards, false);
+        }
+    }
+
     private void queue(Task submitted, Collection<Shard> shards, boolean isBounded) {
         Task task = TracedTask.of(submitted, this::queued);
         Waiting entry = new Waiting(task, shards, task.sizeBytes());

@@ -85,6 +85,12 @@ final class OpenBatch {
 
     void put(byte[] key, byte[] value) {
         entries.put(key, value);
+        bytes += value.length;
+    }
+
+    /** Has a promised write sync the engine even if it has no changes. */
+    void syncEarlier() {
+        isLogAhead = true;
     }
 
     /** Writes the changes of another shard with its own. That shard's keys stay pending. */
@@ -121,12 +127,12 @@ final class OpenBatch {
                 isSynced |= replica.mustSync();
             }
         }
-        if (!flushed.isEmpty()) {
+        if (!flushed.isEmpty() || !batch.isEmpty()) {
             List<RowListener.Notice> notices = listener.isListening() ? noticesOf(flushed) : NOT_COLLECTED;
             engine.write(batch, isSynced);
             isLogAhead = !isSynced;
             flushed.forEach(Replica::written);
-            if (listener.isListening()) {
+            if (listener.isListening() && !flushed.isEmpty()) {
                 listener.changed(notices);
             }
         } else if (isSynced && isLogAhead) {

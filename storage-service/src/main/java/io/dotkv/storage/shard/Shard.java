@@ -23,6 +23,7 @@ import java.util.function.IntConsumer;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,6 +68,11 @@ public final class Shard {
     private final List<Task> reads = new ArrayList<>();
     /** The tasks of the present batch. Each batch has a list of its own, since its tasks may be told elsewhere. */
     private List<Task> begun = List.of();
+
+    /** The tasks that are staged at the end of the present round. */
+    private List<Task> closing = new ArrayList<>();
+    /** The shard that writes the present round, if that is a joint one. */
+    private @Nullable Shard leader;
 
     private Runnable onChange = () -> {};
     private volatile IntConsumer onCommit = _ -> {};
@@ -155,6 +161,17 @@ public final class Shard {
             }
             driver.wake();
         }
+    }
+
+    /** Queues a task if that is possible, and otherwise tells it nothing. */
+    boolean trySubmit(Task task) {
+        if (stopping || engineHealth.failure() != null || !offer(task)) {
+            return false;
+        } else if (finished) {
+            abandonQueue();
+        }
+        driver.wake();
+        return true;
     }
 
     private boolean offer(Task task) {
@@ -253,7 +270,21 @@ public final class Shard {
 
     /** The running task writes an entry that belongs to no replica. Tasks only. */
     public void alsoPut(byte[] key, byte[] value) {
-        batch.put(key, value);
+        writer().batch.put(key, value);
+    }
+
+    /** The running task needs all earlier writes of the engine to be durable. Tasks only. */
+    public void alsoSync() {
+        writer().batch.syncEarlier();
+    }
+
+    /** The tasks that are staged after all others of the present round. The running task may add one. Tasks only. */
+    public List<Task> closingTasks() {
+        return writer().closing;
+    }
+
+    private Shard writer() {
+        return Objects.requireNonNullElse(leader, this);
     }
 
     /** How many tasks wait. Any thread. */
@@ -277,6 +308,7 @@ public final class Shard {
         if (led.isEmpty()) {
             return false;
         }
+        led.forEach(member -> member.leader = this);
         begun = new ArrayList<>();
         try {
             for (int left = Backlog.BATCH_TASKS; left > 0 && !isAnyFull(); left--) {
@@ -286,7 +318,7 @@ public final class Shard {
                 }
                 stage(task);
             }
-            tellStaged();
+            closeRound();
         } catch (RuntimeException | Error e) {
             fail(e);
             return false;
@@ -310,6 +342,7 @@ public final class Shard {
 
     private void endJointRound() {
         if (!led.isEmpty()) {
+            led.forEach(member -> member.leader = null);
             led = List.of();
             Objects.requireNonNull(rounds).end();
         }
@@ -330,7 +363,11 @@ public final class Shard {
         }
     }
 
-    private void tellStaged() {
+    private void closeRound() {
+        if (!closing.isEmpty()) {
+            closing.forEach(this::stage);
+            closing.clear();
+        }
         tellReads();
         if (isAnyBegun(Task::tellsWhenStaged)) {
             TaskNews.deliver(driver, begun, Task::staged);
@@ -347,7 +384,7 @@ public final class Shard {
                 stage(task);
                 staysOpen &= task.leavesBatchOpen();
             }
-            tellStaged();
+            closeRound();
         } catch (RuntimeException | Error e) {
             fail(e);
         }
@@ -360,7 +397,8 @@ public final class Shard {
     }
 
     private boolean holdsUpBegun(Task next) {
-        return !begun.isEmpty() && next.isLong() && !begun.getFirst().isLong();
+        return next.isLong()
+                && (begun.isEmpty() ? !closing.isEmpty() : !begun.getFirst().isLong());
     }
 
     /** The running task begins a change or read of a replica, which may pause between elements. Tasks only. */
@@ -380,6 +418,8 @@ public final class Shard {
         }
         Deque<Task> others = backlog.overtaking(batch.partitionsWith(running.partitions()));
         List<Task> interrupted = begun;
+        List<Task> itsClosing = closing;
+        closing = new ArrayList<>();
         try {
             batch.setAside(() -> {
                 while (!others.isEmpty() && engineHealth.failure() == null) {
@@ -390,6 +430,7 @@ public final class Shard {
             });
         } finally {
             begun = interrupted;
+            closing = itsClosing;
             TaskNews.stopAll(List.copyOf(others));
         }
         String failure = engineHealth.failure();
@@ -406,12 +447,12 @@ public final class Shard {
         yielding.running(task);
         Replica replica = task.stage();
         yielding.running(null);
-        if (replica == null) {
-            begun.removeLast();
-            pending.remove(task.announcedKey());
-        } else {
+        if (replica != null) {
             batch.add(replica);
             pending.stage(task.announcedKey());
+        } else if (!task.awaitsWrite()) {
+            begun.removeLast();
+            pending.remove(task.announcedKey());
         }
     }
 
@@ -436,6 +477,8 @@ public final class Shard {
         tellReads();
         EngineException failure = failureOf(e);
         engineHealth.fail(failure);
+        begun = Stream.concat(begun.stream(), closing.stream()).distinct().toList();
+        closing.clear();
         batch.fail();
         endJointRound();
         TaskNews.deliver(driver, begun, task -> task.failed(String.valueOf(failure.getMessage())));

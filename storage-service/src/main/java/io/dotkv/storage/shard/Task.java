@@ -28,6 +28,11 @@ public interface Task {
     @Nullable
     Replica stage();
 
+    /** Whether the task waits for the next write although {@link #stage} has returned no replica. */
+    default boolean awaitsWrite() {
+        return false;
+    }
+
     /** Whether its change must survive a loss of power before it ends, when the settings ask for that. */
     default boolean needsSync() {
         return true;

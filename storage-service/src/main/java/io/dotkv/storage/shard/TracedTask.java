@@ -64,6 +64,11 @@ final class TracedTask implements Task {
     }
 
     @Override
+    public boolean awaitsWrite() {
+        return task.awaitsWrite();
+    }
+
+    @Override
     public boolean needsSync() {
         return task.needsSync();
     }
@@ -72,7 +77,7 @@ final class TracedTask implements Task {
     public @Nullable Replica stage() {
         begin("shard compute");
         Replica changed = task.stage();
-        if (changed == null) {
+        if (changed == null && !task.awaitsWrite()) {
             phase.end();
         }
         return changed;

@@ -21,10 +21,11 @@ import io.dotkv.storage.assigned.RowFetches;
 import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.cache.Caches;
 import io.dotkv.storage.collection.CommandRunner;
+import io.dotkv.storage.commit.BatchPorts;
+import io.dotkv.storage.commit.HomeBatches;
 import io.dotkv.storage.hold.Holders;
 import io.dotkv.storage.hold.Holds;
 import io.dotkv.storage.program.StagedPrograms;
-import io.dotkv.storage.replica.Quarantine;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.store.NotServedException;
@@ -55,18 +56,20 @@ public final class CommandCalls {
     private final MemberLoads loads = new MemberLoads();
     private final UnconfirmedDeltas deltas = new UnconfirmedDeltas();
 
-    public CommandCalls(
-            Quarantine quarantine, BooleanSupplier hasRoom, Caches caches, Clock clock, StagedPrograms programs) {
-        this.shared =
-                new CommandTask.Shared(quarantine, new RecentExecutions(), caches, new HomeDrain(clock), programs);
-        this.clock = clock;
+    public CommandCalls(BatchPorts ports, HomeBatches batches, BooleanSupplier hasRoom, Caches caches) {
+        this.clock = ports.clock();
+        this.shared = new CommandTask.Shared(
+                ports.quarantine(), new RecentExecutions(), caches, new HomeDrain(clock), ports.programs(), batches);
         this.hasRoom = hasRoom;
-        this.epochs = new EpochCalls(clock, programs);
+        this.epochs = new EpochCalls(clock, ports.programs(), batches);
     }
 
     /** The storage has got a new assignment. */
     public void assigned(StorageState state) {
         epochs.assigned(state);
+        state.held()
+                .forEach(replica ->
+                        replica.assignedIn(state.assignment().retirements().version()));
     }
 
     public <R> CompletionStage<Outcome<R>> call(StorageState state, HomeCall<R> call) {
@@ -97,7 +100,10 @@ public final class CommandCalls {
                         .flatMap(replica -> deltas.find(
                                 it.write().key(), replica.unconfirmed().upTo(it.write())))));
             case HomeCall.CheckLatches it -> it.answeredBy(done(LatchCalls.check(state, it, clock)));
-            case HomeCall.Poll it -> it.answeredBy(epochs.poll(state, it).thenApply(Outcome::done));
+            case HomeCall.Poll it -> {
+                shared.batches().polled(state, it);
+                yield it.answeredBy(epochs.poll(state, it).thenApply(Outcome::done));
+            }
             case HomeCall.FindRemains _, HomeCall.FindFewKeys _ ->
                 throw new IllegalArgumentException("a reader has to answer " + call);
             case HomeCall.PrepareStop it -> it.answeredBy(done(epochs.prepareStop(state)));
@@ -194,7 +200,7 @@ public final class CommandCalls {
     private CompletionStage<Outcome<List<Execution>>> keepingDeltas(
             Requests.Execute request, CompletionStage<Outcome<List<Execution>>> answer) {
         Requests.Execute.Mode mode = request.mode();
-        if (mode.epoch().isNone() || mode.isUndoable() || !mode.keepsReplies()) {
+        if (mode.epoch().isNone() || mode.isBatched() || mode.isUndoable() || !mode.keepsReplies()) {
             return answer;
         }
         return answer.whenComplete((outcome, _) -> {

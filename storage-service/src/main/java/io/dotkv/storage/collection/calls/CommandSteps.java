@@ -17,6 +17,7 @@ import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.cache.Caches;
 import io.dotkv.storage.collection.CommandRunner;
+import io.dotkv.storage.commit.TentativeBatch;
 import io.dotkv.storage.hold.Blocker;
 import io.dotkv.storage.hold.Holders;
 import io.dotkv.storage.hold.Holds;
@@ -41,12 +42,24 @@ final class CommandSteps {
     private final long arrivedMillis;
     private boolean awaitsBatch;
     private @Nullable Blocker blocker;
+    private @Nullable TentativeBatch batch;
+    private boolean hasJoined;
 
     CommandSteps(StorageState.Found first, Requests.Execute request, CommandTask.Shared shared, boolean mayAdd) {
         this.request = request;
         this.shared = shared;
         this.mayAdd = mayAdd;
         this.arrivedMillis = first.shard().clock().wallMillis();
+    }
+
+    /** @param open the batch that takes the changes; null unless the call is batched */
+    void beginTurn(@Nullable TentativeBatch open) {
+        batch = open;
+    }
+
+    /** Whether a command has seen or made a change of that batch. */
+    boolean hasJoined() {
+        return hasJoined;
     }
 
     /** Whether a command has seen or made a change that is not durable yet. */
@@ -108,6 +121,9 @@ final class CommandSteps {
             return Execution.unchanged(Reply.of(false));
         }
         long nowNanos = request.holder() == 0 ? 0 : shard.clock().monotonicNanos();
+        if (batch != null) {
+            return inBatch(batch, command, id, found, nowNanos);
+        }
         blocker = holders.enter(holds, command, request.holder(), isUndoable(command), nowNanos);
         if (blocker != null) {
             return repeatedPastHolder(id, command, replica);
@@ -158,6 +174,39 @@ final class CommandSteps {
         }
     }
 
+    private @Nullable Execution inBatch(
+            TentativeBatch open, Command command, CommandId id, StorageState.Found found, long nowNanos) {
+        Replica replica = found.replica();
+        Holds holds = replica.holds();
+        Key key = command.key();
+        blocker = request.mode().mayBeRetry() && open.hasAttemptOf(id.toString())
+                ? open.program()
+                : shared.programs().holders().enter(holds, command, request.holder(), open.program(), nowNanos);
+        if (blocker != null) {
+            return null;
+        } else if (command.writes() && !open.mayWriteAt(replica)) {
+            throw new NotServedException(
+                    Refusal.Reason.STALE_PLACEMENT, "the replicas have yet to decide on earlier commands");
+        }
+        boolean seesOtherWrite =
+                replica.commands().isStaged(key) && !open.program().hasWritten(key);
+        try {
+            long heldNanos = request.holder() == 0 ? 0 : holds.latches().heldNanos(key, nowNanos);
+            Execution execution = execute(
+                    command, id, found, Objects.requireNonNull(found.state().actor()), heldNanos);
+            holds.claims().ran(command, execution.reply(), found.shard().clock().monotonicNanos());
+            hasJoined |= open.program().hasWritten(key);
+            return execution;
+        } finally {
+            if (seesOtherWrite) {
+                awaitsBatch = true;
+                found.shard().alsoChanged(replica);
+            } else if (replica.commands().awaitsBatch(key)) {
+                found.shard().deferAlone(replica);
+            }
+        }
+    }
+
     /**
      * The earlier attempt of a retry whose key is held; null if the command has to wait. The holder may itself wait
      * until that attempt is at a majority.
@@ -185,7 +234,9 @@ final class CommandSteps {
             awaitsBatch = true;
             return earlier;
         }
-        if (!request.mode().epoch().isNone() && request.mode().has(Requests.Execute.Option.HAS_ASKED)) {
+        if (batch == null
+                && !request.mode().epoch().isNone()
+                && request.mode().has(Requests.Execute.Option.HAS_ASKED)) {
             replica.retries().requireNoHiddenAttempt(command, own);
         }
         long wallMillis = shard.clock().wallMillis();
@@ -205,17 +256,26 @@ final class CommandSteps {
                 wallMillis,
                 mayAdd && shared.caches().admits(command.key()));
         Command prepared = replica.holds().claims().prepare(command);
-        Execution execution =
-                isUndoable(command) ? runUndoably(found, prepared, attempt) : runInCache(runner, prepared, attempt);
+        Execution execution = batch != null || isUndoable(command)
+                ? runUndoably(found, prepared, attempt)
+                : runInCache(runner, prepared, attempt);
         execution = execution.replying(replica.holds().claims().corrected(command, execution.reply()));
         if (!request.mode().epoch().isNone()) {
             // A deferred write is not listed, because the latch of its program hides it.
-            Dot seen = execution.delta() == null || request.mode().isUndoable()
-                    ? replica.unconfirmed().before(command.key(), request.id())
-                    : replica.unconfirmed().add(execution.delta(), request.id());
+            Dot seen =
+                    execution.delta() == null || batch != null || request.mode().isUndoable()
+                            ? replica.unconfirmed().before(command.key(), request.id())
+                            : replica.unconfirmed().add(execution.delta(), request.id());
             execution = seen != null && command.readsOldValue() ? execution.after(seen) : execution;
         }
-        if (execution.delta() != null && request.mode().keepsReplies()) {
+        if (execution.delta() != null && batch != null) {
+            Execution made = execution;
+            batch.add(
+                    replica,
+                    execution.delta(),
+                    execution.requestId(),
+                    () -> shared.recent().add(id, command, new RecentExecutions.Remembered(made, digest)));
+        } else if (execution.delta() != null && request.mode().keepsReplies()) {
             shared.recent().add(id, command, new RecentExecutions.Remembered(execution, digest));
         }
         return execution;
@@ -231,6 +291,7 @@ final class CommandSteps {
 
     private boolean mayHaveOutlastedEpoch(long wallMillis) {
         return wallMillis - arrivedMillis > LONG_WAIT_MILLIS
+                && !request.mode().has(Requests.Execute.Option.BATCHED)
                 && !request.mode().epoch().isNone();
     }
 
@@ -251,8 +312,9 @@ final class CommandSteps {
     }
 
     private Execution runUndoably(StorageState.Found found, Command command, CommandRunner.Attempt attempt) {
-        StagedProgram program = shared.programs().openFor(request.holder(), command.key());
-        if (!shared.programs().hasRoomFor(program)) {
+        StagedProgram program =
+                batch != null ? batch.program() : shared.programs().openFor(request.holder(), command.key());
+        if (command.writes() && !shared.programs().hasRoomFor(program)) {
             throw new NotServedException(Refusal.Reason.OVERLOADED, "scripts and transactions hold too much memory");
         }
         Replica replica = found.replica();
@@ -263,6 +325,9 @@ final class CommandSteps {
             execution = runInCache(replica.commands(), command, attempt);
         } finally {
             undoBytes = replica.rollbackLog().endWrite();
+            if (undoBytes > 0 && batch != null && (execution == null || execution.delta() == null)) {
+                batch.spoil();
+            }
             if (undoBytes > 0) {
                 shared.programs()
                         .wrote(
@@ -274,7 +339,7 @@ final class CommandSteps {
                                 found.shard());
             }
         }
-        return undoBytes == 0 ? execution : execution.undoable(undoBytes);
+        return undoBytes == 0 || batch != null ? execution : execution.undoable(undoBytes);
     }
 
     /** Runs a command. If its database has a memory limit, and so is a cache that evicts keys, that limit applies. */

@@ -1,5 +1,6 @@
 package io.dotkv.storage.collection.calls;
 
+import com.google.common.collect.Iterables;
 import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.LatchRequest;
 import io.dotkv.commands.Reply;
@@ -9,14 +10,18 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.types.Cancels;
+import io.dotkv.storage.api.CallTicket;
 import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.ReceiptReplies;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Vote;
 import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.cache.Caches;
+import io.dotkv.storage.commit.HomeBatches;
+import io.dotkv.storage.commit.TentativeBatch;
 import io.dotkv.storage.hold.Blocker;
 import io.dotkv.storage.program.StagedPrograms;
 import io.dotkv.storage.replica.Quarantine;
@@ -67,7 +72,12 @@ final class CommandTask implements Task {
     private @Nullable Blocker awaited;
 
     record Shared(
-            Quarantine quarantine, RecentExecutions recent, Caches caches, HomeDrain drain, StagedPrograms programs) {}
+            Quarantine quarantine,
+            RecentExecutions recent,
+            Caches caches,
+            HomeDrain drain,
+            StagedPrograms programs,
+            HomeBatches batches) {}
 
     CommandTask(StorageState.Found first, Requests.Execute request, Shared shared, boolean mayAdd) {
         this.first = first;
@@ -180,10 +190,13 @@ final class CommandTask implements Task {
             answer.complete(Outcome.refused(own == null ? state.withoutBoot() : state.expired()));
             return null;
         }
-        if (shared.drain.refuses(state, request)) {
+        CallTicket ticket = request.ticket();
+        if (shared.drain.refuses(state, request) || (ticket != null && shared.batches.isSpent(ticket))) {
             answer.complete(Outcome.refused(state.homeMoves()));
             return null;
         }
+        TentativeBatch batch = request.mode().isBatched() ? shared.batches.batchFor(first) : null;
+        steps.beginTurn(batch);
         Refusal refusal = null;
         long bytes = 0;
         long replyBytes = 0;
@@ -218,6 +231,10 @@ final class CommandTask implements Task {
         } else if (done.isEmpty()) {
             awaited = steps.blocker();
             awaited.await(this::resume);
+        } else if (batch != null && steps.hasJoined()) {
+            first.shard().holdReplies(replyBytes);
+            answerAfter(batch);
+            return null;
         } else if (steps.awaitsBatch()) {
             first.shard().holdReplies(replyBytes);
         } else if (shards.size() == 1 && mayOvertake() && replyBytes <= GROUPED_BYTES) {
@@ -226,6 +243,23 @@ final class CommandTask implements Task {
             answerDone();
         }
         return steps.awaitsBatch() ? first.replica() : null;
+    }
+
+    /** A call whose batch is void has changed nothing, so its coordinator may send it again. */
+    private void answerAfter(TentativeBatch batch) {
+        replicas.forEach(batch::uses);
+        if (steps.awaitsBatch()) {
+            batch.leaveLate();
+        }
+        CallTicket ticket = request.ticket();
+        boolean hasChanged = Iterables.any(done, each -> each.delta() != null);
+        var _ = batch.join(
+                        ticket != null && hasChanged ? List.of(ReceiptReplies.receiptOf(ticket, done)) : List.of(),
+                        request.deadlineNanos())
+                .thenAccept(end -> answer.complete(
+                        end instanceof Outcome.Done<Boolean>(Boolean isCommitted) && !isCommitted
+                                ? Outcome.refused(first.state().recovers())
+                                : end.map(_ -> done)));
     }
 
     private void endWait() {

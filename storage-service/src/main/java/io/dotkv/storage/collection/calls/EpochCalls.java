@@ -10,6 +10,7 @@ import io.dotkv.storage.api.HomePromise;
 import io.dotkv.storage.api.HomePromise.Standing;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.assigned.StorageState;
+import io.dotkv.storage.commit.HomeBatches;
 import io.dotkv.storage.program.StagedPrograms;
 import io.dotkv.storage.replica.Replica;
 import java.util.ArrayList;
@@ -32,6 +33,7 @@ final class EpochCalls {
     private final Clock clock;
     private final long life;
     private final StagedPrograms programs;
+    private final HomeBatches batches;
 
     /** When each member was last named as one to avoid. */
     private final SortedMap<Integer, Long> avoidedNanos = new TreeMap<>();
@@ -44,7 +46,8 @@ final class EpochCalls {
      */
     private CompletableFuture<Boolean> isFlushed = CompletableFuture.completedFuture(true);
 
-    EpochCalls(Clock clock, StagedPrograms programs) {
+    EpochCalls(Clock clock, StagedPrograms programs, HomeBatches batches) {
+        this.batches = batches;
         this.clock = clock;
         this.life = 31 * clock.wallMillis() + clock.monotonicNanos();
         this.programs = programs;
@@ -56,6 +59,9 @@ final class EpochCalls {
         Actor own = found.state().actor();
         if (epoch.isNone() || own == null) {
             return epoch.isNone();
+        } else if (call.mode().has(Requests.Execute.Option.BATCHED)
+                && !found.replica().hasRecovered(own.node(), found.shard().clock())) {
+            return false;
         }
         return switch (found.replica()
                 .epochs()
@@ -145,6 +151,7 @@ final class EpochCalls {
 
     private synchronized HomeCall.PollAnswer answer(StorageState state, HomeCall.Poll poll) {
         long nowNanos = clock.monotonicNanos();
+        boolean mayBeHome = state.actor() != null && !batches.isDeserted();
         List<HomePromise> promises = new ArrayList<>(poll.requests().size());
         for (EpochRequest request : poll.requests()) {
             Replica replica = state.replicaOf(request.partition());
@@ -153,7 +160,7 @@ final class EpochCalls {
             } else if (poll.placement() < replica.placement() || !isFlushed.getNow(false)) {
                 promises.add(HomePromise.UNKNOWN);
             } else {
-                boolean isReady = state.actor() != null && replica.reading().votesLocally();
+                boolean isReady = mayBeHome && replica.reading().votesLocally();
                 promises.add(replica.epochs().report(isReady ? Standing.READY : Standing.CATCHING_UP, nowNanos));
             }
         }

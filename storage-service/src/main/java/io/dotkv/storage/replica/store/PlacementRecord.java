@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PlacementRecord {
     private final long made;
-    private long known;
+    private volatile long known;
     private volatile long learned;
     private boolean written;
     private Runnable onChange = () -> {};

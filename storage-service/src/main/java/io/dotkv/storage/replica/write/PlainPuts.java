@@ -39,7 +39,7 @@ public final class PlainPuts {
 
     /** The same from the row, which was just read. */
     public @Nullable RowSummary summary(Key key, Row row) {
-        return isSettled(key) ? RowSummary.of(row) : null;
+        return !staging.changes(key) && rows.answers().areNone() ? RowSummary.of(row) : null;
     }
 
     /**
@@ -59,19 +59,24 @@ public final class PlainPuts {
      * @param value with the next dot of this node, and a time above that of the old value
      */
     public StampedWrite coordinate(Key key, Leaf value, RowSummary old, @Nullable WriteId name, OwnAttempt attempt) {
+        Delta delta = deltaOf(key, value, old, name == null ? null : attempt);
+        stage(delta, old, name);
+        return new StampedWrite(delta, old.isLiveAt(value.time().millis()) ? 1 : 0, false);
+    }
+
+    /** @param attempt null for a put without a write id */
+    public Delta deltaOf(Key key, Leaf value, RowSummary old, @Nullable OwnAttempt attempt) {
         Dot replaced = old.dot();
         DotSet seen =
                 replaced == null ? rows.clock().base() : rows.clock().base().with(replaced);
-        Delta delta = new Delta(
+        return new Delta(
                 key,
                 List.of(value),
                 seen.with(value.dot()),
                 List.of(value.dot()),
                 Optional.empty(),
                 List.of(),
-                name == null ? null : attempt.ofPut(value.time(), old.time()));
-        stage(delta, old, name);
-        return new StampedWrite(delta, old.isLiveAt(value.time().millis()) ? 1 : 0, false);
+                attempt == null ? null : attempt.ofPut(value.time(), old.time()));
     }
 
     /** Stages the write of another replica's client, if it is a new plain put that replaces the whole row. */

@@ -87,7 +87,7 @@ public final class RollbackLog {
     }
 
     /** Whether a program is writing, so that each row has to be read before it is changed. */
-    boolean isRecording() {
+    public boolean isRecording() {
         return writer != null;
     }
 

@@ -1,6 +1,7 @@
 package io.dotkv.storage.replica.write;
 
 import io.dotkv.kernel.Actor;
+import io.dotkv.kernel.AttemptFacts;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
@@ -350,12 +351,26 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
 
     /** Stages a write that begins at this replica, with its write id. Returns the row after the write. */
     public Row join(Delta delta, Row before, @Nullable WriteId name) {
-        if (name != null) {
+        // A write that can be undone gets its name at the commit, or a retry would take a void attempt for applied.
+        if (name != null && !staging.rollbackLog().isRecording()) {
             writeIds.beginOwn(delta, name);
         }
         Row after = join(delta, before);
         writeIds.end();
         return after;
+    }
+
+    /** Gives an own write that was staged undoably its write id. */
+    public void name(Delta write, @Nullable WriteId name) {
+        for (int at = 0; name != null && at < write.events().size(); at++) {
+            Dot dot = write.events().get(at);
+            AttemptFacts facts = at == 0 ? write.attempt() : null;
+            writes.learn(name, dot, write.key(), facts);
+            writes.unsettle(write.key());
+            if (log.hasRecord(dot)) {
+                staging.name(dot, write.key(), name, facts);
+            }
+        }
     }
 
     /**

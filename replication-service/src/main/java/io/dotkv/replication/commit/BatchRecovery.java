@@ -1,0 +1,246 @@
+package io.dotkv.replication.commit;
+
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.replication.epoch.Electorate;
+import io.dotkv.replication.route.ReplicaClient;
+import io.dotkv.replication.route.Topology;
+import io.dotkv.storage.api.BatchCall;
+import io.dotkv.storage.api.BatchHeader;
+import io.dotkv.storage.api.BatchId;
+import io.dotkv.storage.api.CallReceipt;
+import io.dotkv.storage.api.CommandBatch;
+import io.dotkv.storage.api.HomeEpoch;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Term;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongUnaryOperator;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Decides the undecided batches of some partitions in a new term, as a view change of Viewstamped Replication does. The
+ * replicas promise the term, store which batches are kept, and apply those. A home then catches up, and proposes its
+ * own batches in that term. The own storage takes part in each step.
+ *
+ * <p>On the scheduler of the layer.
+ */
+final class BatchRecovery {
+    /** A recovery begins again if it finds a higher term, a newer fence, or a batch with further partitions. */
+    private static final int MAX_BEGINNINGS = 8;
+
+    private static final CompletionStage<Boolean> FAILED = CompletableFuture.completedFuture(false);
+
+    private final RecoveryCalls calls;
+    private final Topology topology;
+    private final int own;
+    private final SortedMap<PartitionId, HomeEpoch> opening = new TreeMap<>();
+    private final NavigableMap<PartitionId, Electorate> electorates = new TreeMap<>();
+    private final LongUnaryOperator counterAbove;
+    private final FenceWatch fences;
+    private SortedMap<Integer, BatchCall.Prepared> promises = new TreeMap<>();
+    private Term term = Term.NONE;
+    private int beginnings;
+
+    /**
+     * @param epoch that in which this node is the home of the partitions; none if it only decides their batches
+     * @param counterAbove gives a counter that this process has not used
+     */
+    BatchRecovery(RecoveryCalls calls, Set<PartitionId> partitions, HomeEpoch epoch, LongUnaryOperator counterAbove) {
+        this.calls = calls;
+        this.topology = calls.electorates().topology();
+        ReplicaClient first = topology.all().getFirst();
+        this.own = first.isOwn() ? topology.agreement().numberOf(first.node()).orElse(0) : 0;
+        this.counterAbove = counterAbove;
+        this.fences = new FenceWatch(topology.agreement().state().version());
+        include(partitions);
+        if (!epoch.isNone()) {
+            partitions.forEach(partition -> opening.put(partition, epoch));
+        }
+    }
+
+    Term term() {
+        return term;
+    }
+
+    private void include(Set<PartitionId> partitions) {
+        partitions.forEach(
+                partition -> electorates.put(partition, calls.electorates().of(partition)));
+    }
+
+    private SortedSet<PartitionId> partitions() {
+        return ImmutableSortedSet.copyOfSorted(electorates.navigableKeySet());
+    }
+
+    /** Completes with whether the recovery has succeeded. */
+    CompletionStage<Boolean> run() {
+        BatchQuorum quorum = new BatchQuorum(electorates.values());
+        if (own == 0 || ++beginnings > MAX_BEGINNINGS || !quorum.isReachedBy(calls.electorates()::responds)) {
+            return FAILED;
+        }
+        term = new Term(counterAbove.applyAsLong(highest().counter()), own);
+        BatchCall.Prepare call =
+                new BatchCall.Prepare(topology.placement(), term, partitions(), opening, calls.deadlineNanos());
+        return calls.ask(
+                        Sets.union(new TreeSet<>(quorum.members()), Set.of(own)),
+                        member -> calls.call(member, call),
+                        this::suffice)
+                .thenCompose(this::prepared);
+    }
+
+    private Term highest() {
+        return promises.values().stream().map(BatchCall.Prepared::highest).reduce(Term.NONE, Term::max);
+    }
+
+    private boolean suffice(Map<Integer, BatchCall.Prepared> some) {
+        return some.containsKey(own) && RecoveryPlan.suffice(electorates.values(), some);
+    }
+
+    private boolean haveEnough(Map<Integer, ?> answers) {
+        return suffice(Maps.filterKeys(promises, answers::containsKey));
+    }
+
+    private <T> boolean areDoubted(Map<Integer, T> answers, ToLongFunction<T> fenceOf) {
+        boolean areDoubted = false;
+        for (T answer : answers.values()) {
+            areDoubted |= fences.doubts(fenceOf.applyAsLong(answer));
+        }
+        return areDoubted;
+    }
+
+    private CompletionStage<Boolean> prepared(SortedMap<Integer, BatchCall.Prepared> answers) {
+        promises = answers;
+        if (!suffice(answers)) {
+            return FAILED;
+        }
+        RecoveryPlan plan = RecoveryPlan.of(electorates, answers);
+        include(plan.further());
+        if (areDoubted(answers, BatchCall.Prepared::fence)
+                || !term.isAfter(highest())
+                || !plan.further().isEmpty()) {
+            return run();
+        }
+        BatchCall.Accept call = new BatchCall.Accept(
+                topology.placement(),
+                term,
+                partitions(),
+                plan.kept(),
+                plan.doubtful().stream()
+                        .flatMap(batch -> Stream.ofNullable(batch.firstWrite()))
+                        .toList(),
+                calls.deadlineNanos());
+        return calls.ask(
+                        answers.keySet(),
+                        member -> restore(member, plan.kept()).thenCompose(_ -> calls.call(member, call)),
+                        this::haveEnough)
+                .thenCompose(accepted -> areDoubted(accepted, BatchCall.Accepted::fence)
+                        ? run()
+                        : haveEnough(accepted) ? commit(plan, accepted) : FAILED);
+    }
+
+    private boolean holds(int member, BatchId id) {
+        return Iterables.any(
+                Objects.requireNonNull(promises.get(member)).held(),
+                held -> held.header().id().equals(id));
+    }
+
+    /** Brings a member the kept batches that it lacks. If that fails, the member refuses the next step. */
+    private CompletionStage<?> restore(int member, List<BatchId> kept) {
+        Term proposed = term;
+        long deadlineNanos = calls.deadlineNanos();
+        return CompletableFuture.allOf(kept.stream()
+                .filter(id -> !holds(member, id))
+                .map(id -> calls.call(
+                                holds(own, id) ? own : Iterables.find(promises.keySet(), other -> holds(other, id)),
+                                new BatchCall.Fetch(id, deadlineNanos))
+                        .thenCompose(fetched ->
+                                fetched instanceof Outcome.Done<Optional<CommandBatch>>(var batch) && batch.isPresent()
+                                        ? calls.call(
+                                                member,
+                                                new BatchCall.Restore(
+                                                        topology.placement(),
+                                                        batch.get().in(proposed),
+                                                        deadlineNanos))
+                                        : CompletableFuture.completedFuture(Outcome.done(false)))
+                        .toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    private CompletionStage<Boolean> commit(RecoveryPlan plan, SortedMap<Integer, BatchCall.Accepted> accepted) {
+        Map<Boolean, List<BatchId>> byStability = plan.doubtful().stream()
+                .collect(Collectors.partitioningBy(
+                        batch -> batch.firstWrite() != null
+                                && Iterables.any(
+                                        accepted.values(), each -> each.known().contains(batch.firstWrite())),
+                        Collectors.mapping(BatchHeader::id, Collectors.toList())));
+        if (!plan.doubtful().isEmpty()) {
+            tell(new BatchCall.Undo(byStability.getOrDefault(false, List.of()), calls.deadlineNanos()));
+            tellStable(byStability.getOrDefault(true, List.of()));
+        }
+        if (plan.kept().isEmpty()) {
+            return open(accepted);
+        }
+        BatchCall.Replicate call = new BatchCall.Replicate(
+                topology.placement(), null, plan.kept(), List.of(), true, calls.deadlineNanos());
+        Predicate<Map<Integer, BatchCall.Ack>> areStable = acks -> haveEnough(Maps.filterValues(
+                acks, ack -> ack.applied().size() == plan.kept().size()));
+        return calls.ask(accepted.keySet(), member -> calls.call(member, call), areStable)
+                .thenCompose(acks -> {
+                    if (!areStable.test(acks)) {
+                        return FAILED;
+                    }
+                    tellStable(plan.kept());
+                    return open(accepted);
+                });
+    }
+
+    private void tellStable(List<BatchId> ids) {
+        tell(new BatchCall.Replicate(topology.placement(), null, List.of(), ids, false, calls.deadlineNanos()));
+    }
+
+    /** A storage that misses the call begins a recovery of its own. */
+    private void tell(BatchCall<?> call) {
+        for (int member : promises.keySet()) {
+            var _ = calls.call(member, call);
+        }
+    }
+
+    private CompletionStage<Boolean> open(SortedMap<Integer, BatchCall.Accepted> accepted) {
+        if (opening.isEmpty()) {
+            return CompletableFuture.completedFuture(true);
+        }
+        List<CallReceipt> receipts = accepted.values().stream()
+                .flatMap(each -> each.receipts().stream())
+                .distinct()
+                .toList();
+        long since = RecoveryPlan.receiptsSince(new BatchQuorum(electorates.values()), accepted);
+        return calls.electorates()
+                .catchUp(own, opening.keySet(), calls.scheduler())
+                .thenCompose(caughtUp -> calls.call(
+                        own,
+                        new BatchCall.Open(
+                                term,
+                                ImmutableSortedMap.copyOf(Maps.filterKeys(opening, caughtUp::contains)),
+                                receipts,
+                                since,
+                                calls.deadlineNanos())))
+                .handleAsync((outcome, _) -> outcome instanceof Outcome.Done, calls.scheduler()::execute);
+    }
+}

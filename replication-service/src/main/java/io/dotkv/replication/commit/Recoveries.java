@@ -1,0 +1,177 @@
+package io.dotkv.replication.commit;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
+import io.dotkv.kernel.Actor;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.replication.coordinate.RequestPorts;
+import io.dotkv.replication.epoch.Electorate;
+import io.dotkv.replication.epoch.Electorates;
+import io.dotkv.replication.route.Quorum;
+import io.dotkv.replication.route.ReplicaClient;
+import io.dotkv.replication.route.Topology;
+import io.dotkv.storage.api.BatchCall;
+import io.dotkv.storage.api.BatchHeader;
+import io.dotkv.storage.api.BatchId;
+import io.dotkv.storage.api.HomeEpoch;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Storage;
+import io.dotkv.storage.api.Term;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Begins a {@link BatchRecovery} when the own storage has become a home, or holds a batch whose home does not end it.
+ * Any node may recover at any time without harm, so the times here only decide how soon that happens.
+ *
+ * <p>Any thread, and {@link #tick} on the scheduler of the layer.
+ */
+final class Recoveries {
+    private static final Logger LOG = LoggerFactory.getLogger(Recoveries.class);
+    /** For a batch whose home is gone, or has given it up. */
+    private static final long ORPHAN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    private static final long OVERDUE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private final Storage storage;
+    private final RequestPorts port;
+    private final Scheduler scheduler;
+    private final Set<PartitionId> running = new TreeSet<>();
+    /** For each partition, the last term in which this node has recovered it. */
+    private final Map<PartitionId, Term> recovered = new TreeMap<>();
+
+    private volatile @Nullable Electorates electorates;
+    private final AtomicLong opened = new AtomicLong();
+    private long counter;
+    /** The time of the last recovery that has failed. Rivals wait longer than that, so that one of them can finish. */
+    private long failedAfterNanos;
+
+    private boolean isListing;
+
+    private record Kind(List<Integer> members, Quorum joint, HomeEpoch epoch) {}
+
+    Recoveries(Storage storage, RequestPorts port, Scheduler scheduler) {
+        this.storage = storage;
+        this.port = port;
+        this.scheduler = scheduler;
+    }
+
+    /** Under the newest topology. */
+    Electorates electorates() {
+        Topology newest = Objects.requireNonNull(port.topology().get());
+        Electorates known = electorates;
+        if (known == null || !known.topology().equals(newest)) {
+            known = new Electorates(newest);
+            electorates = known;
+        }
+        return known;
+    }
+
+    /** The storage asks again at each poll, so a wish that a recovery may just have met is dropped. */
+    void open(SortedMap<PartitionId, HomeEpoch> epochs) {
+        if (!epochs.isEmpty()) {
+            long before = opened.get();
+            scheduler.execute(() -> begin(before == opened.get() ? epochs : Map.of()));
+        }
+    }
+
+    /** A replica has promised a later term than that of an own batch, and takes none until the home has a new one. */
+    void outbid(BatchHeader batch) {
+        scheduler.execute(() -> {
+            if (Iterables.all(
+                    batch.terms().entrySet(),
+                    each -> !recovered.getOrDefault(each.getKey(), Term.NONE).isAfter(each.getValue()))) {
+                begin(Maps.asMap(batch.partitions(), _ -> HomeEpoch.NONE));
+            }
+        });
+    }
+
+    void tick(Predicate<BatchId> isBeingSent) {
+        if (isListing) {
+            return;
+        }
+        isListing = true;
+        ReplicaClient.onEnd(
+                storage.call(new BatchCall.ListHeld(port.clock().monotonicNanos() + OVERDUE_NANOS)),
+                outcome -> scheduler.execute(() -> {
+                    isListing = false;
+                    if (outcome instanceof Outcome.Done<List<BatchCall.HeldHeader>>(List<BatchCall.HeldHeader> all)) {
+                        SortedMap<PartitionId, HomeEpoch> due = new TreeMap<>();
+                        all.stream()
+                                .filter(held -> !isBeingSent.test(held.header().id()) && isDue(held))
+                                .forEach(held -> held.header()
+                                        .partitions()
+                                        .forEach(partition -> due.put(partition, HomeEpoch.NONE)));
+                        begin(due);
+                    }
+                }));
+    }
+
+    private boolean isDue(BatchCall.HeldHeader held) {
+        Actor origin = held.header().id().origin();
+        Topology topology = electorates().topology();
+        ReplicaClient home = topology.numbered(origin.node());
+        boolean isOrphan = home == null
+                || held.isTentative()
+                || !home.responds()
+                || topology.agreement()
+                        .state()
+                        .member(home.node())
+                        .filter(member -> member.boot() > origin.boot())
+                        .isPresent();
+        return held.ageNanos() > (isOrphan ? ORPHAN_NANOS : OVERDUE_NANOS) + 3 * failedAfterNanos;
+    }
+
+    /** Partitions with other replicas are recovered apart, so that those without a majority hold up no others. */
+    private void begin(Map<PartitionId, HomeEpoch> wanted) {
+        SequencedMap<Kind, SortedSet<PartitionId>> byKind = new LinkedHashMap<>();
+        wanted.forEach((partition, epoch) -> {
+            Electorate its = electorates().of(partition);
+            byKind.computeIfAbsent(new Kind(its.members(), its.joint(), epoch), _ -> new TreeSet<>())
+                    .add(partition);
+        });
+        byKind.forEach((kind, partitions) -> {
+            if (Collections.disjoint(running, partitions)) {
+                run(partitions, kind.epoch);
+            }
+        });
+    }
+
+    private void run(SortedSet<PartitionId> partitions, HomeEpoch epoch) {
+        long beganNanos = port.clock().monotonicNanos();
+        running.addAll(partitions);
+        BatchRecovery recovery = new BatchRecovery(
+                new RecoveryCalls(electorates(), port.clock(), scheduler),
+                partitions,
+                epoch,
+                above -> counter = Math.max(counter, above) + 1);
+        var _ = recovery.run().whenComplete((isDone, defect) -> {
+            running.removeAll(partitions);
+            if (defect != null) {
+                LOG.error("The last commands of a home could not be recovered.", defect);
+            } else if (isDone) {
+                partitions.forEach(partition -> recovered.put(partition, recovery.term()));
+                opened.addAndGet(epoch.isNone() ? 0 : 1);
+                failedAfterNanos = 0;
+            } else {
+                failedAfterNanos = Math.min(OVERDUE_NANOS, port.clock().monotonicNanos() - beganNanos);
+            }
+        });
+    }
+}

@@ -1,0 +1,79 @@
+package io.dotkv.replication.commit;
+
+import io.dotkv.kernel.ports.Clock;
+import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.replication.epoch.Electorates;
+import io.dotkv.replication.route.ReplicaClient;
+import io.dotkv.storage.api.BatchCall;
+import io.dotkv.storage.api.Outcome;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
+import java.util.function.Predicate;
+
+/**
+ * Makes the calls of a recovery. It waits for no storage that does not respond, and only briefly for the rest once the
+ * answers suffice. On the scheduler of the layer.
+ */
+record RecoveryCalls(Electorates electorates, Clock clock, Scheduler scheduler) {
+    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    long deadlineNanos() {
+        return clock.monotonicNanos() + PATIENCE_NANOS;
+    }
+
+    <T> CompletionStage<Outcome<T>> call(int member, BatchCall<T> call) {
+        return Objects.requireNonNull(electorates.topology().numbered(member))
+                .storage()
+                .call(call);
+    }
+
+    /** Gives the answers by member. */
+    <T> CompletionStage<SortedMap<Integer, T>> ask(
+            Collection<Integer> members,
+            IntFunction<CompletionStage<Outcome<T>>> question,
+            Predicate<Map<Integer, T>> suffice) {
+        SortedMap<Integer, T> answers = new TreeMap<>();
+        Set<Integer> awaited = new TreeSet<>(members);
+        awaited.removeIf(member -> !electorates.responds(member));
+        CompletableFuture<SortedMap<Integer, T>> ended = new CompletableFuture<>();
+        for (int member : awaited) {
+            ReplicaClient.onEnd(
+                    question.apply(member),
+                    outcome -> scheduler.execute(() -> {
+                        if (!ended.isDone() && outcome instanceof Outcome.Done<T>(T answer)) {
+                            answers.put(member, answer);
+                        }
+                        if (awaited.remove(member) && awaited.isEmpty()) {
+                            ended.complete(answers);
+                        }
+                    }));
+        }
+        long untilNanos = deadlineNanos();
+        look(
+                () -> ended.isDone()
+                        || awaited.stream().noneMatch(electorates::responds)
+                        || suffice.test(answers)
+                        || clock.monotonicNanos() - untilNanos > 0,
+                () -> ended.complete(answers));
+        return ended;
+    }
+
+    private void look(BooleanSupplier isOver, Runnable end) {
+        if (isOver.getAsBoolean()) {
+            end.run();
+        } else {
+            scheduler.schedule(() -> look(isOver, end), LOOK_NANOS);
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package io.dotkv.storage.commit;
+
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.storage.api.CommandBatch;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** A batch that a storage holds. Its fields change under the lock of {@link HeldBatches}. */
+final class HeldBatch {
+    static final long UNWRITTEN = Long.MAX_VALUE;
+
+    final int slot;
+    final long bytes;
+    /** Null unless this process has sealed the batch. */
+    final @Nullable TentativeBatch own;
+    /** Completes when readers see the writes, or the batch is {@link #gone}. */
+    final CompletableFuture<Boolean> visible = new CompletableFuture<>();
+    /** Completes when the batch is stable or void. */
+    final CompletableFuture<Boolean> gone = new CompletableFuture<>();
+
+    volatile CommandBatch batch;
+    /** Completes when the present attempt to apply the batch has ended; null if there is none. */
+    @Nullable
+    CompletableFuture<Boolean> applying;
+    /** Counts the batches of the storage in the order in which their rows were written. */
+    long writeNumber = UNWRITTEN;
+
+    boolean isStable;
+    long sinceNanos;
+
+    HeldBatch(CommandBatch batch, int slot, @Nullable TentativeBatch own, long nowNanos) {
+        this.batch = batch;
+        this.bytes = batch.weightBytes();
+        this.slot = slot;
+        this.own = own;
+        this.sinceNanos = nowNanos;
+    }
+
+    boolean isTentative() {
+        return own != null && applying == null;
+    }
+
+    /** Whether a client may have got a reply of the batch, while readers here do not see its writes. */
+    boolean isHidden() {
+        return !visible.isDone() && !isTentative();
+    }
+
+    boolean uses(PartitionId partition) {
+        return batch.header().terms().containsKey(partition);
+    }
+}

@@ -1,0 +1,354 @@
+package io.dotkv.storage.commit;
+
+import com.google.common.collect.Iterables;
+import io.dotkv.kernel.Dot;
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.encoding.ByteReader;
+import io.dotkv.kernel.encoding.ByteWriter;
+import io.dotkv.kernel.ports.Clock;
+import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.storage.api.BatchCall;
+import io.dotkv.storage.api.BatchId;
+import io.dotkv.storage.api.CallReceipt;
+import io.dotkv.storage.api.CallTicket;
+import io.dotkv.storage.api.CommandBatch;
+import io.dotkv.storage.api.Term;
+import io.dotkv.storage.api.TermState;
+import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.program.RecordSlots;
+import io.dotkv.storage.shard.EngineHealth;
+import io.dotkv.storage.shard.Shard;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The durable state of a storage's {@link BatchAcceptor}, with the contents of its batches and their receipts. The
+ * batches are {@link RecordSlots} of kind 251. The terms are of kind 250, with the partition as the slot: the promised
+ * term, the accepted one, and a CRC-32C.
+ *
+ * <p>A method with a {@link Shard} is for a task, and stages its changes there. A task that changes terms runs at all
+ * shards, so that the disk gets all changes in their order. Any thread.
+ */
+public final class HeldBatches {
+    private static final int BATCH_RECORDS = 251;
+    private static final int TERM_RECORDS = 250;
+    private static final long MAX_BYTES = 64 << 20;
+    private static final long RECEIPT_BYTES = 4 << 20;
+    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private final BatchAcceptor acceptor = new BatchAcceptor();
+    private final ReceiptTable receipts = new ReceiptTable(RECEIPT_BYTES);
+    private final LinkedHashMap<BatchId, HeldBatch> byId = new LinkedHashMap<>();
+    private final RecordSlots batchRecords;
+    private final RecordSlots termRecords;
+    private final Clock clock;
+    private final Scheduler timer;
+    private volatile boolean isEmpty = true;
+    private long bytes;
+    private long written;
+    private long synced;
+    private boolean isTicking;
+    private boolean isClosed;
+
+    public HeldBatches(Engine engine, EngineHealth engineHealth, Clock clock, Scheduler timer) {
+        this.batchRecords = new RecordSlots(engine, engineHealth, BATCH_RECORDS);
+        this.termRecords = new RecordSlots(engine, engineHealth, TERM_RECORDS);
+        this.clock = clock;
+        this.timer = timer;
+    }
+
+    /** Reads what earlier processes have left. */
+    public synchronized void start() {
+        termRecords.load("a term", (partition, record) -> {
+            ByteReader reader = ByteReader.checked(record.array());
+            acceptor.merge(
+                    new PartitionId(partition),
+                    new TermState(Term.readFrom(reader), Term.readFrom(reader)),
+                    new Storing(null));
+        });
+        batchRecords.load("a batch of commands", (slot, record) -> {
+            CommandBatch batch = CommandBatch.decode(record);
+            HeldBatch twin = byId.get(batch.id());
+            if (twin != null && !firstTerm(batch).isAfter(firstTerm(twin.batch))) {
+                batchRecords.release(slot);
+                return;
+            } else if (twin != null) {
+                remove(twin);
+            }
+            acceptor.load(batch.header());
+            add(new HeldBatch(batch, slot, null, clock.monotonicNanos()));
+        });
+    }
+
+    private static Term firstTerm(CommandBatch batch) {
+        return batch.header().terms().values().asList().getFirst();
+    }
+
+    private final class Storing implements BatchAcceptor.Changes {
+        private final @Nullable Shard shard;
+
+        Storing(@Nullable Shard shard) {
+            this.shard = shard;
+        }
+
+        @Override
+        public void changed(PartitionId partition, TermState terms) {
+            if (shard != null) {
+                ByteWriter writer = new ByteWriter(32);
+                terms.promised().writeTo(writer);
+                terms.accepted().writeTo(writer);
+                writer.writeChecksum();
+                shard.alsoPut(termRecords.keyOf(partition.number()), writer.toByteArray());
+            }
+        }
+
+        /** The rows of a tentative batch wait until a recovery tells whether it is stable or void. */
+        @Override
+        public void dropped(BatchId id) {
+            HeldBatch held = Objects.requireNonNull(byId.get(id));
+            if (!held.isTentative()) {
+                end(held);
+            }
+        }
+    }
+
+    private void add(HeldBatch held) {
+        byId.put(held.batch.id(), held);
+        bytes += held.bytes;
+        isEmpty = false;
+        tickLater();
+    }
+
+    /** Removes a batch that need not be held any more, as soon as its rows are not being written. */
+    private void end(HeldBatch held) {
+        held.isStable = true;
+        if (held.applying == null || held.writeNumber != HeldBatch.UNWRITTEN) {
+            remove(held);
+        }
+    }
+
+    private void remove(HeldBatch held) {
+        if (byId.remove(held.batch.id(), held)) {
+            acceptor.forget(held.batch.id());
+            batchRecords.release(held.slot);
+            bytes -= held.bytes;
+            isEmpty = byId.isEmpty();
+            held.visible.complete(true);
+            held.gone.complete(true);
+        }
+    }
+
+    private void store(CommandBatch batch, @Nullable TentativeBatch own, Shard shard) {
+        HeldBatch held = byId.get(batch.id());
+        if (held == null) {
+            held = new HeldBatch(batch, batchRecords.take(), own, clock.monotonicNanos());
+            add(held);
+        }
+        held.batch = batch;
+        shard.alsoPut(batchRecords.keyOf(held.slot), batch.encode().array());
+    }
+
+    synchronized TermState termsOf(PartitionId partition) {
+        return acceptor.termsOf(partition);
+    }
+
+    synchronized boolean isNews(CommandBatch batch) {
+        return acceptor.isNews(batch.header());
+    }
+
+    synchronized boolean hasRoom() {
+        return bytes < MAX_BYTES;
+    }
+
+    synchronized boolean hold(CommandBatch batch, @Nullable TentativeBatch own, Shard shard) {
+        boolean isTaken = acceptor.hold(batch.header(), new Storing(shard));
+        if (isTaken) {
+            store(batch, own, shard);
+        }
+        return isTaken;
+    }
+
+    synchronized boolean restore(CommandBatch batch, Shard shard) {
+        boolean isTaken = acceptor.restore(batch.header());
+        if (isTaken) {
+            store(batch, null, shard);
+        }
+        return isTaken;
+    }
+
+    synchronized Term prepare(BatchCall.Prepare call, Shard shard) {
+        return acceptor.prepare(call.term(), call.partitions(), new Storing(shard));
+    }
+
+    synchronized boolean accept(BatchCall.Accept call, Shard shard) {
+        List<HeldBatch> kept =
+                call.kept().stream().map(byId::get).filter(Objects::nonNull).toList();
+        kept.forEach(held -> acceptor.load(held.batch.header()));
+        boolean isTaken = acceptor.accept(call.term(), call.partitions(), call.kept(), new Storing(shard));
+        if (isTaken) {
+            kept.forEach(held -> store(held.batch.in(call.term()), null, shard));
+        }
+        return isTaken;
+    }
+
+    synchronized void merge(PartitionId partition, TermState terms, Shard shard) {
+        acceptor.merge(partition, terms, new Storing(shard));
+    }
+
+    /** The batches that pass a test. Takes no lock while there are none. */
+    List<HeldBatch> which(Predicate<HeldBatch> test) {
+        if (isEmpty) {
+            return List.of();
+        }
+        synchronized (this) {
+            return byId.sequencedValues().stream().filter(test).toList();
+        }
+    }
+
+    /** @param isRecovering whether a recovery asks, which then gets time before another one begins */
+    synchronized List<BatchCall.HeldHeader> report(Predicate<HeldBatch> test, boolean isRecovering) {
+        long nowNanos = clock.monotonicNanos();
+        List<BatchCall.HeldHeader> headers = new ArrayList<>();
+        for (HeldBatch held : which(test)) {
+            held.sinceNanos = isRecovering ? nowNanos : held.sinceNanos;
+            headers.add(new BatchCall.HeldHeader(held.batch.header(), held.isTentative(), nowNanos - held.sinceNanos));
+        }
+        return headers;
+    }
+
+    /** Takes the news of a call, and returns the batches that the caller has to apply. */
+    synchronized List<HeldBatch> commit(List<BatchId> committed, List<BatchId> stable) {
+        List<HeldBatch> due = new ArrayList<>(1);
+        for (BatchId id : Iterables.concat(committed, stable)) {
+            HeldBatch held = byId.get(id);
+            if (held != null && held.applying == null) {
+                held.applying = new CompletableFuture<>();
+                held.batch.receipts().forEach(receipts::add);
+                due.add(held);
+            }
+        }
+        for (BatchId id : stable) {
+            HeldBatch held = byId.get(id);
+            if (held != null) {
+                end(held);
+            }
+        }
+        return due;
+    }
+
+    /** An attempt to apply a batch has ended. After a failure, the next call that names the batch tries again. */
+    void applied(HeldBatch held, boolean isWritten) {
+        CompletableFuture<Boolean> attempt;
+        synchronized (this) {
+            attempt = Objects.requireNonNull(held.applying);
+            if (isWritten) {
+                held.writeNumber = ++written;
+            } else if (held.own == null) {
+                held.applying = null;
+            }
+            if (held.isStable) {
+                remove(held);
+            }
+        }
+        if (isWritten) {
+            held.visible.complete(true);
+        }
+        attempt.complete(isWritten);
+    }
+
+    /** Completes when the present attempts to apply these batches have ended. */
+    synchronized CompletableFuture<Void> afterApplying(List<BatchId> ids) {
+        return CompletableFuture.allOf(ids.stream()
+                .map(byId::get)
+                .flatMap(held -> Stream.ofNullable(held == null ? null : held.applying))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Removes those of these batches that are tentative, and returns them. */
+    synchronized List<TentativeBatch> takeVoid(List<BatchId> ids) {
+        List<HeldBatch> found = which(held -> held.isTentative() && ids.contains(held.batch.id()));
+        found.forEach(this::remove);
+        return found.stream().map(held -> Objects.requireNonNull(held.own)).toList();
+    }
+
+    /** A number to give to {@link #synced} after the next sync of the engine. */
+    synchronized long written() {
+        return written;
+    }
+
+    synchronized void synced(long writeNumber) {
+        synced = Math.max(synced, writeNumber);
+    }
+
+    synchronized List<BatchId> appliedDurably(List<BatchId> ids) {
+        List<BatchId> durable = new ArrayList<>(ids.size());
+        for (BatchId id : ids) {
+            HeldBatch held = byId.get(id);
+            if (held != null && held.writeNumber <= synced) {
+                durable.add(id);
+            }
+        }
+        return durable;
+    }
+
+    synchronized @Nullable CallReceipt receiptOf(CallTicket ticket) {
+        return receipts.find(ticket);
+    }
+
+    synchronized List<CallReceipt> receipts() {
+        return receipts.all();
+    }
+
+    synchronized void addReceipts(List<CallReceipt> more) {
+        more.forEach(receipts::add);
+    }
+
+    /** A dot of each actor that has a batch in this partition which is not applied yet. */
+    public DotSet unappliedOrigins(PartitionId partition) {
+        DotSet dots = DotSet.EMPTY;
+        for (HeldBatch held : which(each -> each.isHidden() && each.uses(partition))) {
+            dots = dots.with(new Dot(held.batch.id().origin(), 1));
+        }
+        return dots;
+    }
+
+    private void tickLater() {
+        if (!isTicking && !isClosed && (!isEmpty || batchRecords.hasObsolete())) {
+            isTicking = true;
+            timer.schedule(this::tick, TICK_NANOS);
+        }
+    }
+
+    private void tick() {
+        which(HeldBatch::isTentative)
+                .forEach(held -> Objects.requireNonNull(held.own).endOverdue(clock.monotonicNanos()));
+        batchRecords.deleteObsolete();
+        synchronized (this) {
+            isTicking = false;
+            tickLater();
+        }
+    }
+
+    /** Ends all waits. */
+    void close() {
+        synchronized (this) {
+            isClosed = true;
+        }
+        for (HeldBatch held : which(_ -> true)) {
+            held.visible.complete(false);
+            held.gone.complete(false);
+            if (held.own != null) {
+                held.own.failed("the storage has stopped");
+            }
+        }
+        batchRecords.deleteObsolete();
+    }
+}

@@ -1,0 +1,216 @@
+package io.dotkv.storage.commit;
+
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Iterables;
+import io.dotkv.kernel.Delta;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.storage.api.CallReceipt;
+import io.dotkv.storage.api.CommandBatch;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.PackedWrites;
+import io.dotkv.storage.api.Refusal;
+import io.dotkv.storage.api.Term;
+import io.dotkv.storage.program.StagedProgram;
+import io.dotkv.storage.replica.Replica;
+import io.dotkv.storage.shard.Shard;
+import io.dotkv.storage.shard.Task;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A batch at its home, whose rows are changed undoably. Calls join it during one round of a shard. As the last task of
+ * that round it seals itself, and stores its record. Its rows stay in memory until the commit, unless another write
+ * takes them to the engine together with their rollback log.
+ *
+ * <p>On the thread of the round until it is sealed, and then on any.
+ */
+public final class TentativeBatch implements Task {
+    /** No further call joins a batch of this size. */
+    private static final long FULL_BYTES = 1 << 20;
+
+    private final HomeBatches home;
+    private final StagedProgram program;
+    private final Shard shard;
+    private final @Nullable List<Integer> peers;
+    private final SortedMap<PartitionId, Term> terms = new TreeMap<>();
+    private final List<PackedWrites.Write> writes = new ArrayList<>();
+    private final List<NamedWrite> named = new ArrayList<>(0);
+    private final List<CallReceipt> receipts = new ArrayList<>(0);
+    private final List<Caller> callers = new ArrayList<>();
+    private @Nullable CommandBatch sealed;
+    private long receiptBytes;
+    private long written;
+    private boolean isSpoiled;
+    private boolean leavesLate;
+
+    private record NamedWrite(Replica replica, Delta delta, String requestId, Runnable onKept) {}
+
+    private record Caller(long deadlineNanos, CompletableFuture<Outcome<Boolean>> isCommitted) {}
+
+    /** @param peers the other replicas of the partitions whose commands may join; null if none may */
+    TentativeBatch(HomeBatches home, StagedProgram program, Shard shard, @Nullable List<Integer> peers) {
+        this.home = home;
+        this.program = program;
+        this.shard = shard;
+        this.peers = peers;
+    }
+
+    public StagedProgram program() {
+        return program;
+    }
+
+    boolean takes(List<Integer> otherPeers) {
+        return otherPeers.equals(peers) && !isSpoiled && program.heldBytes() + receiptBytes < FULL_BYTES;
+    }
+
+    /** Whether a command may write at a replica. It may not while the home has no term there. */
+    public boolean mayWriteAt(Replica replica) {
+        return terms.containsKey(replica.partition()) || home.hasTerm(replica);
+    }
+
+    /** Notes that the replies of the batch rely on a replica. */
+    public void uses(Replica replica) {
+        terms.putIfAbsent(replica.partition(), replica.homeTerm().term());
+    }
+
+    /** @param onKept runs for a write with a request id, when the batch is committed */
+    public void add(Replica replica, Delta delta, String requestId, Runnable onKept) {
+        uses(replica);
+        writes.add(new PackedWrites.Write(delta, requestId));
+        if (!requestId.isEmpty()) {
+            named.add(new NamedWrite(replica, delta, requestId, onKept));
+        }
+    }
+
+    void addAll(PackedWrites ofProgram) {
+        writes.addAll(ofProgram.all());
+    }
+
+    public boolean hasAttemptOf(String requestId) {
+        return Iterables.any(named, write -> write.requestId.equals(requestId));
+    }
+
+    /** A command has failed after it had changed rows, so the batch has to be undone. */
+    public void spoil() {
+        isSpoiled = true;
+    }
+
+    /** A command has seen another write that is not durable, so the batch must not leave before the sync. */
+    public void leaveLate() {
+        leavesLate = true;
+    }
+
+    /** Adds a call. The stage completes with true when the batch is committed, and with false when it is void. */
+    public CompletableFuture<Outcome<Boolean>> join(List<CallReceipt> more, long deadlineNanos) {
+        for (CallReceipt receipt : more) {
+            receipts.add(receipt);
+            receiptBytes += receipt.replies().length();
+            home.pending(receipt.ticket());
+        }
+        callers.add(new Caller(deadlineNanos, new CompletableFuture<>()));
+        return callers.getLast().isCommitted;
+    }
+
+    @Override
+    public long sizeBytes() {
+        return 0;
+    }
+
+    @Override
+    public @Nullable Replica stage() {
+        BatchPorts ports = home.ports();
+        if (!isSpoiled && !callers.isEmpty()) {
+            CommandBatch batch = new CommandBatch(
+                    home.nextId(),
+                    ImmutableSortedMap.copyOfSorted(terms),
+                    ports.state().placement(),
+                    writes.isEmpty() ? null : PackedWrites.joining(writes),
+                    receipts);
+            // Encoded here, so that the lock is not held for it.
+            var _ = batch.encode();
+            written = ports.held().written();
+            sealed = ports.held().hold(batch, this, shard) ? batch : null;
+        }
+        if (sealed == null) {
+            undo();
+        }
+        return null;
+    }
+
+    @Override
+    public boolean awaitsWrite() {
+        return sealed != null;
+    }
+
+    @Override
+    public boolean tellsWhenStaged() {
+        return !leavesLate;
+    }
+
+    @Override
+    public void staged() {
+        if (!leavesLate) {
+            home.outbox().sealed(Objects.requireNonNull(sealed));
+        }
+    }
+
+    @Override
+    public void durable() {
+        CommandBatch batch = Objects.requireNonNull(sealed);
+        home.ports().held().synced(written);
+        if (leavesLate) {
+            home.outbox().sealed(batch);
+        }
+        home.outbox().stored(batch.id(), home.ports().fenceOf(batch.header().partitions()));
+    }
+
+    /** Answers the calls. The keys stay held until the rows are written. */
+    void committed() {
+        end(Outcome.done(true));
+    }
+
+    /** Stages the rows for good, in a task at the shards of all partitions. */
+    void keepRows() {
+        for (NamedWrite write : named) {
+            write.replica.replicatedWrites().name(write.delta, write.requestId);
+            write.onKept.run();
+        }
+        program.replicas().forEach((replica, itsShard) -> {
+            var _ = replica.rollbackLog().end(program);
+            itsShard.alsoChanged(replica);
+        });
+    }
+
+    void undo() {
+        home.ports().programs().undoSealed(program);
+        end(Outcome.done(false));
+    }
+
+    private void end(Outcome<Boolean> outcome) {
+        receipts.forEach(receipt -> home.decided(receipt.ticket()));
+        callers.forEach(caller -> caller.isCommitted.complete(outcome));
+    }
+
+    void endOverdue(long nowNanos) {
+        for (Caller caller : callers) {
+            if (nowNanos - caller.deadlineNanos > 0) {
+                caller.isCommitted.complete(Outcome.unknown("too few replicas have taken its batch"));
+            }
+        }
+    }
+
+    @Override
+    public void failed(String reason) {
+        callers.forEach(caller -> caller.isCommitted.complete(Outcome.unknown(reason)));
+    }
+
+    @Override
+    public void refused(Refusal.Reason reason, String detail) {
+        failed(detail);
+    }
+}
