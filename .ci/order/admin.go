@@ -73,7 +73,7 @@ func (c *cluster) home() int {
 }
 
 func (c *cluster) leave(slot int) error {
-	c.slots[slot].mayEnd.Store(true)
+	c.slots[slot].main.mayEnd.Store(true)
 	request := strings.NewReader(fmt.Sprintf(`{"node": %q}`, c.slots[slot].name))
 	response, err := httpClient.Post("http://"+address(c.mainPort(slot))+"/v1/cluster/leave", "application/json", request)
 	if err != nil {

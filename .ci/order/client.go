@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Each unanswered write can double the work of Porcupine. After this many, a client only reads until its round ends.
+// Each unanswered write can double the work of Porcupine. After this many, a client only reads until the fault ends.
 const maxUnanswered = 2
 
 // A client sends the commands of one history to one node, one at a time.
@@ -18,7 +18,7 @@ type client struct {
 }
 
 func (c *client) act() {
-	if c.unanswered >= maxUnanswered {
+	if c.unanswered >= maxUnanswered || c.history.rests.Load() {
 		c.read()
 		return
 	}

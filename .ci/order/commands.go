@@ -8,7 +8,7 @@ import (
 // A client replaces these words with the keys of its history.
 const keyA, keyB = "a", "b"
 
-// A state has the values of the two keys. An absent key is empty.
+// A state has the values of the two keys, or two parts of the key a. What is absent is empty.
 type state struct{ a, b string }
 
 // A command is what a client sends, and what a single server would do with it.
@@ -17,8 +17,6 @@ type command struct {
 	requests    [][]string
 	apply       func(state) (next state, reply string)
 	isRead      bool
-	// pushesAt is set only for a plain push.
-	pushesAt side
 }
 
 func plain(words ...string) [][]string { return [][]string{words} }
@@ -44,13 +42,15 @@ const (
 )
 
 var (
-	getA         = reading("GET a", plain("GET", keyA), func(s state) string { return s.a })
+	getA         = reading("GET a", plain("GET", keyA), state.first)
 	getB         = reading("GET b", plain("GET", keyB), func(s state) string { return s.b })
 	getBoth      = reading("script: GET a, b", plain("EVAL", bothScript, "2", keyA, keyB), state.both)
 	incr         = writing("INCR", "", plain("INCR", keyA), state.increment)
 	incrInScript = writing("script: INCR", "", plain("EVAL", incrScript, "1", keyA), state.increment)
-	del          = writing("DEL", "", plain("DEL", keyA), func(s state) (state, string) { return s.deleteIf(s.a != "") })
+	del          = writing("DEL", "", plain("DEL", keyA), func(s state) (state, string) { return s.deleteIf(s != state{}) })
 )
+
+func (s state) first() string { return s.a }
 
 func (s state) both() string { return s.a + " " + s.b }
 
@@ -60,9 +60,11 @@ func (s state) increment() (state, string) {
 	return s, s.a
 }
 
-func (s state) deleteIf(condition bool) (state, string) {
+func (s state) deleteIf(condition bool) (state, string) { return s.changeIf(condition, state{}) }
+
+func (s state) changeIf(condition bool, next state) (state, string) {
 	if condition {
-		return state{}, "1"
+		return next, "1"
 	}
 	return s, "0"
 }

@@ -1,17 +1,23 @@
 package main
 
 import (
+	"slices"
 	"syscall"
 	"time"
 )
 
 // Each of the faults strikes the victim of a round, and returns when it has ended.
 var faults = map[string]func(*round) error{
-	"kill":    func(r *round) error { return r.restart(syscall.SIGKILL) },
-	"restart": func(r *round) error { return r.restart(syscall.SIGTERM) },
-	"pause":   (*round).pause,
-	"reset":   (*round).reset,
-	"join":    (*round).joinAndLeave,
+	"none":      func(r *round) error { r.others = r.cluster.members(); return nil },
+	"kill":      func(r *round) error { return r.restart(syscall.SIGKILL) },
+	"restart":   func(r *round) error { return r.restart(syscall.SIGTERM) },
+	"pause":     (*round).pause,
+	"reset":     (*round).reset,
+	"join":      (*round).joinAndLeave,
+	"cut-kill":  func(r *round) error { return r.cutAndKill(r.victim) },
+	"cut-other": func(r *round) error { return r.cutAndKill(r.others[0]) },
+	"cut-all":   func(r *round) error { return r.cutAndKill(r.cluster.members()...) },
+	"kill-all":  (*round).killAll,
 	"cut": func(r *round) error {
 		return r.cut(func(f flow) bool { return f.touches(r.victim) })
 	},
@@ -37,9 +43,21 @@ var faults = map[string]func(*round) error{
 	},
 }
 
+// targets are the processes of the victim. If it has two, a fault strikes either or both.
+func (r *round) targets() []*process {
+	all := r.cluster.processesOf(r.victim)
+	if at := r.random.IntN(3); r.split && at < len(all) {
+		r.report.note("  only %s is struck", all[at].name)
+		return all[at : at+1]
+	}
+	return all
+}
+
 func (r *round) restart(signal syscall.Signal) error {
-	if err := r.cluster.slots[r.victim].stop(signal); err != nil {
-		return err
+	for _, p := range r.targets() {
+		if err := stop(signal, p); err != nil {
+			return err
+		}
 	}
 	r.hold()
 	r.report.note("  node %d starts", r.victim)
@@ -47,13 +65,39 @@ func (r *round) restart(signal syscall.Signal) error {
 }
 
 func (r *round) pause() error {
-	process := r.cluster.slots[r.victim].process
-	if err := process.Signal(syscall.SIGSTOP); err != nil {
+	targets := r.targets()
+	if err := signalAll(syscall.SIGSTOP, targets); err != nil {
 		return err
 	}
 	r.hold()
 	r.report.note("  node %d goes on", r.victim)
-	return process.Signal(syscall.SIGCONT)
+	return signalAll(syscall.SIGCONT, targets)
+}
+
+// cutAndKill cuts the victim off, and later kills these nodes. The cut ends before they start again.
+func (r *round) cutAndKill(slots ...int) error {
+	isCut := func(f flow) bool { return f.touches(r.victim) }
+	r.cluster.network.holdBack(isCut)
+	r.hold()
+	if err := r.kill(slots); err != nil {
+		return err
+	}
+	r.cluster.network.reset(isCut)
+	r.cluster.network.holdBack(nil)
+	return r.cluster.start(slots...)
+}
+
+func (r *round) killAll() error {
+	if err := r.kill(r.cluster.members()); err != nil {
+		return err
+	}
+	return r.cluster.start(r.cluster.members()...)
+}
+
+func (r *round) kill(slots []int) error {
+	r.hasSecondFault = !slices.Equal(slots, []int{r.victim})
+	r.report.note("  the nodes %v are killed, and start again", slots)
+	return stop(syscall.SIGKILL, r.cluster.processesOf(slots...)...)
 }
 
 func (r *round) cut(isCut func(flow) bool) error {
@@ -98,11 +142,14 @@ func (r *round) joinAndLeave() error {
 		return err
 	}
 	r.report.note("  node %d leaves", r.victim)
-	leaving := r.cluster.slots[r.victim]
+	leaving := r.cluster.processesOf(r.victim)
 	if err := r.cluster.leave(r.victim); err != nil {
 		return err
 	}
-	if err := await("the node has left", 3*patience, withBursts(leaving.hasEnded.Load)); err != nil {
+	if err := await("the node has left", 3*patience, withBursts(leaving[0].hasEnded.Load)); err != nil {
+		return err
+	}
+	if err := stop(syscall.SIGKILL, leaving[1:]...); err != nil {
 		return err
 	}
 	r.cluster.slots[r.victim] = nil

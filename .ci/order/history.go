@@ -45,6 +45,8 @@ type history struct {
 	workload   workload
 	values     atomic.Int64
 	operations []*operation
+	// Its clients only read any more.
+	rests atomic.Bool
 }
 
 func (h *history) newValue() string { return fmt.Sprint("v", h.values.Add(1)) }

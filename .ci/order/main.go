@@ -20,16 +20,17 @@ import (
 )
 
 type options struct {
-	dotkv                                   string
-	seconds, nodes, cores, rate, jobs, port int
-	seed                                    uint64
-	calm, checkTimeout                      time.Duration
-	faults, workloads                       []string
+	dotkv                                             string
+	seconds, nodes, replicas, cores, rate, jobs, port int
+	split                                             bool
+	seed                                              uint64
+	calm, checkTimeout                                time.Duration
+	faults, workloads                                 []string
 }
 
 // tagged makes a name a hash tag if the cluster has no common home, so that the keys with that name stay together.
 func (o options) tagged(name string) string {
-	if o.nodes > 3 {
+	if o.nodes > o.replicas {
 		return "{" + name + "}"
 	}
 	return name
@@ -41,16 +42,18 @@ func parseOptions() (options, error) {
 	flag.IntVar(&o.seconds, "seconds", 120, "begin rounds for this long, and until each kind of fault has had one")
 	flag.Uint64Var(&o.seed, "seed", 0, "determines the order and the lengths of the faults (default a fresh one)")
 	flag.IntVar(&o.nodes, "nodes", 3, "number of nodes, 3 to 9")
-	flag.IntVar(&o.cores, "cores", 4, "processors that each node claims, which decide its number of shards")
+	flag.IntVar(&o.replicas, "replicas", 3, "replicas of each partition, from 3 to the number of nodes")
+	flag.BoolVar(&o.split, "split", false, "run the storage of each node in a process of its own")
+	flag.IntVar(&o.cores, "cores", 4, "processors that each node claims; it has a shard for every two")
 	flag.IntVar(&o.rate, "rate", 40, "commands a second between the bursts, 1 to 2000")
 	flag.IntVar(&o.jobs, "jobs", 0, "jobs of BullMQ, spread over the seconds")
-	flag.IntVar(&o.port, "port", 5300, "the first of 30 ports on loopback")
+	flag.IntVar(&o.port, "port", 5300, "the first of 30 ports on loopback, or of 50 with --split")
 	flag.DurationVar(&o.calm, "calm", 15*time.Second, "the longest rest after a fault")
 	flag.DurationVar(&o.checkTimeout, "check-timeout", time.Minute, "a history fails if Porcupine needs longer")
 	listFlag(&o.faults, "faults", faults, "all")
 	listFlag(&o.workloads, "workloads", workloads, "all")
 	flag.Parse()
-	if flag.NArg() > 0 || o.nodes < 3 || o.nodes > 9 || o.rate < 1 || o.rate > 2000 ||
+	if flag.NArg() > 0 || o.replicas < 3 || o.nodes < o.replicas || o.nodes > 9 || o.rate < 1 || o.rate > 2000 ||
 		o.seconds < 1 || o.jobs < 0 || o.calm < 0 || o.checkTimeout <= 0 {
 		return o, errors.New("an argument is unknown or out of range; see --help")
 	}
@@ -95,7 +98,7 @@ func main() {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(2)
 	}
-	fmt.Printf("seed %d, %d nodes, workloads %v, in %s\n", o.seed, o.nodes, o.workloads, folder)
+	fmt.Printf("seed %d, %d nodes, %d replicas, workloads %v, in %s\n", o.seed, o.nodes, o.replicas, o.workloads, folder)
 	r := newRun(o, folder)
 	ended, interrupted := make(chan error), make(chan os.Signal, 1)
 	signal.Notify(interrupted, syscall.SIGINT, syscall.SIGTERM)

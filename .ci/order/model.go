@@ -13,8 +13,6 @@ import (
 type (
 	// theEnd is the last input, and the state after it. Open writes that never take effect are ordered after it.
 	theEnd struct{}
-	// marking is the instant at which an unanswered plain push was sent.
-	marking struct{ push *operation }
 	// An openWrite takes effect at any time after it was sent, or never.
 	openWrite struct {
 		*operation
@@ -34,14 +32,20 @@ type world struct {
 
 var hashSeed = maphash.MakeSeed()
 
-// singleServer is the model. It lets at most maxUnseen of the unseen writes take effect.
+// singleServer is the model. It lets at most maxUnseen of the unseen writes take effect. A brief lease can expire
+// before any input, and then stays expired.
 func singleServer(maxUnseen int) porcupine.Model {
 	model := porcupine.NondeterministicModel{
 		Init: func() []any { return []any{world{}} },
 		Hash: func(w any) uint64 { return maphash.Comparable(hashSeed, w) },
 		Step: func(before, input, _ any) []any {
 			if w, goesOn := before.(world); goesOn {
-				return w.after(input, maxUnseen)
+				next := w.after(input, maxUnseen)
+				if w.b == soon {
+					w.state = state{}
+					next = append(next, w.after(input, maxUnseen)...)
+				}
+				return next
 			}
 			return []any{theEnd{}}
 		},
@@ -55,9 +59,6 @@ func (w world) after(input any, maxUnseen int) []any {
 		if next, reply := input.apply(w.state); reply == input.reply {
 			return w.with(next)
 		}
-	case marking:
-		marked, _ := input.push.pushesAt.push(mark + input.push.value).apply(w.state)
-		return w.with(marked)
 	case openWrite:
 		w.done |= input.bit
 		if input.isUnseen {
@@ -80,9 +81,6 @@ func (w world) with(states ...state) (worlds []any) {
 }
 
 func (o openWrite) effects(s state) []state {
-	if o.pushesAt != "" {
-		return o.pushesAt.appear(s, o.value)
-	}
 	if next, _ := o.apply(s); next != s {
 		return []state{next}
 	}
@@ -105,9 +103,6 @@ func forPorcupine(operations []*operation) []porcupine.Operation {
 			equal[op.name+op.value] |= bit
 			bit <<= 1
 			all = append(all, porcupine.Operation{Input: write, Call: sent, Return: math.MaxInt64})
-			if op.pushesAt != "" {
-				all = append(all, porcupine.Operation{Input: marking{op}, Call: sent, Return: sent})
-			}
 		}
 	}
 	return all

@@ -59,7 +59,13 @@ func TestWrongHistoriesAreRejected(t *testing.T) {
 		"at the other side":        latePush(left.push("y"), "x y z"),
 		"a script's old place":     latePush(pushInScript("y"), "x y z"),
 		"a MULTI's old place":      latePush(pushInMulti("y"), "x y z"),
-		"a late element moves":     append(latePush(right.push("y"), "x y z"), got(lrange, "x z y")),
+		"a push's old place":       latePush(right.push("y"), "x y z"),
+		"a DEL of what it saw":     {got(hincrby, "1"), lost(del), got(hincrby, "2"), got(hmget, "1 ")},
+		"a late field":             {lost(hsetnx("x")), got(hsetnx("y"), "1"), got(hmget, " x")},
+		"a pop's old member":       {lost(zadd("y")), lost(zadd("x")), lost(zpopmin), got(zrange, "x y"), got(zrange, "x")},
+		"an id twice":              {lost(xadd("x")), got(xadd("y"), "1-0"), got(xrange, "1-0 f x 1-0 f y")},
+		"expired, and back":        {got(lease("x"), "OK"), got(getA, ""), got(getA, "x")},
+		"persisted, but expired":   {got(lease("x"), "OK"), got(persist, "1"), got(getA, "")},
 		"a pop's old place":        {got(left.push("x"), "1"), lost(left.pop()), got(left.push("y"), "2"), got(lrange, "y")},
 	})
 }
@@ -72,11 +78,13 @@ func TestRightHistoriesAreAccepted(t *testing.T) {
 		"done late":          {lost(incr), got(incr, "1"), got(getA, "2")},
 		"a lock in turn":     {got(setNX("x"), "OK"), got(setNX("y"), ""), got(unlock("x"), "1"), got(del, "0")},
 		"two keys":           {got(shift("x"), " "), got(shiftWatched("x", "y"), "OK OK"), got(getBoth, "y x")},
-		"a push's old place": latePush(right.push("y"), "x y z"),
 		"a push done late":   latePush(right.push("y"), "x z y"),
 		"a push never done":  latePush(right.push("y"), "x z"),
 		"a script done late": latePush(pushInScript("y"), "x z y"),
-		"an old place left":  {lost(left.push("x")), got(left.push("y"), "1"), got(right.pop(), "x")},
+		"a hash":             {got(hsetnx("x"), "1"), got(hincrby, "1"), got(hdel, "1"), got(hmget, "1 ")},
+		"a sorted set":       {got(zadd("y"), "1"), lost(zadd("x")), got(zpopmin, "x 1"), got(zrange, "y")},
+		"a stream":           {lost(xadd("x")), got(xadd("y"), "1-1"), got(xrange, "1-0 f x 1-1 f y")},
+		"a lease expires":    {got(lease("x"), "OK"), got(lease("y"), ""), got(lease("z"), "OK")},
 	})
 }
 
@@ -123,6 +131,20 @@ func TestAnExcerptIsShortAndPointsAtTheWrongReply(t *testing.T) {
 	excerpt, _ := check(inTurn(operations), 0)
 	if len(excerpt) > 12 || !strings.Contains(fmt.Sprint(excerpt), `"7"   <==`) {
 		t.Error(excerpt)
+	}
+}
+
+func TestAnErrorAtASurvivorFailsTheRunAfterOneFault(t *testing.T) {
+	for _, each := range []struct {
+		slot                  int
+		hasSecondFault, fails bool
+	}{{0, false, false}, {1, false, true}, {1, true, false}} {
+		h := &history{operations: ops{{command: incr, slot: each.slot, outcome: refused}}}
+		r := newReport()
+		r.count(&round{histories: []*history{h}, others: []int{1, 2}, hasSecondFault: each.hasSecondFault})
+		if fails := len(r.failures) > 0; fails != each.fails {
+			t.Errorf("%+v: %v", each, r.failures)
+		}
 	}
 }
 

@@ -115,7 +115,7 @@ func (n *network) copy(source, target *net.TCPConn, f flow) {
 	for {
 		size, err := source.Read(buffer)
 		n.Lock()
-		for n.isCut != nil && n.isCut(f) {
+		for f.from != f.to && n.isCut != nil && n.isCut(f) {
 			n.changed.Wait()
 		}
 		n.Unlock()

@@ -91,6 +91,7 @@ func (r *report) count(played *round) {
 	r.tallies[played.fault] = t
 	r.faults = append(r.faults, line{played.struck, played.fault})
 	var longest time.Duration
+	var failed []*operation
 	for _, h := range played.histories {
 		for _, op := range h.operations {
 			r.countOutcome(op)
@@ -99,11 +100,16 @@ func (r *report) count(played *round) {
 				longest = max(longest, op.answered-op.sent)
 				if op.outcome >= refused {
 					t.errors[generalize(op.reply)]++
+					failed = append(failed, op)
 				}
 			}
 		}
 	}
 	t.longest = append(t.longest, longest)
+	if len(failed) > 0 && !played.hasSecondFault {
+		r.addFailure(fmt.Sprintf("clients of the other nodes got %d errors in round %d (%s), such as from %s %s",
+			len(failed), played.number, played.fault, stamp(failed[0].sent), failed[0].line().text))
+	}
 }
 
 // faultAt names the last fault that began before that time.
@@ -156,7 +162,7 @@ func (r *report) summarize() (hasPassed bool) {
 	for _, fault := range names(r.tallies) {
 		t := r.tallies[fault]
 		slices.Sort(t.longest)
-		fmt.Printf("%-8s %3d rounds, %7d commands, the longest %.2f s (in the median round %.2f s)\n",
+		fmt.Printf("%-9s %3d rounds, %7d commands, the longest %.2f s (in the median round %.2f s)\n",
 			fault, len(t.longest), t.commands, slices.Max(t.longest).Seconds(), t.longest[len(t.longest)/2].Seconds())
 		printCounts(t.errors)
 	}

@@ -27,6 +27,9 @@ type round struct {
 	victim    int
 	others    []int
 	struck    time.Duration
+	// Another node than the victim has failed too, so all clients may get errors.
+	hasSecondFault bool
+	isOver         atomic.Bool
 	// Readers are idle clients of the victim. Its other clients mostly wait for commands from before the fault.
 	readers []*client
 	busy    sync.WaitGroup
@@ -68,6 +71,9 @@ func (r *round) startClients(stop *atomic.Bool) {
 			r.inBackground(func() {
 				defer c.close()
 				for !stop.Load() {
+					if r.isOver.Load() {
+						c.unanswered = 0
+					}
 					c.act()
 					r.pace.rest(rand.N(2*meanRest), stop)
 				}
@@ -102,6 +108,7 @@ func (r *round) disturb() error {
 		return err
 	}
 	whole := now()
+	r.isOver.Store(true)
 	r.pace.burst()
 	time.Sleep(r.between(0, r.calm))
 	r.demandWrites("after the fault", whole, r.cluster.members())
@@ -136,6 +143,10 @@ func (r *round) hold() {
 		since := now()
 		time.Sleep(r.between(2*time.Second, 6*time.Second))
 		r.demandWrites("during the fault", since, r.others)
+	}
+	// Half of the keys rest from now on, so that no write hides what the victim brings back.
+	for _, at := range r.random.Perm(len(r.histories))[:len(r.histories)/2] {
+		r.histories[at].rests.Store(true)
 	}
 	for _, reader := range r.readers {
 		r.inBackground(func() { reader.read() })

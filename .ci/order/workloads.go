@@ -14,6 +14,12 @@ var workloads = map[string]workload{
 	"lock":     {getA, []step{send(getA), write(setNX), write(setNX), send(del), lockAndUnlock}},
 	"register": {getA, []step{send(getA), write(set), watchOne, watchOne}},
 	"pair":     {getBoth, []step{send(getA), send(getB), send(getBoth), write(shift), write(swapBoth), watchBoth}},
+	"hash":     {hmget, []step{send(hmget), send(hincrby), send(hincrby), write(hsetnx), send(hdel), send(del)}},
+	"ranking":  {zrange, []step{send(zrange), write(zadd), write(zadd), write(zadd), send(zpopmin), send(expireNow)}},
+	"stream":   {xrange, []step{send(xrange), send(xrange), write(xadd), write(xadd), write(xadd), send(del)}},
+	"lease": {getA, []step{
+		send(getA), write(lease), write(lease), write(passOn), send(expireNX), send(persist), send(expireNow),
+	}},
 	// More pops than pushes keep the list short.
 	"list": {lrange, []step{
 		send(lrange), write(left.push), write(right.push), write(pushInScript), write(pushInMulti),
