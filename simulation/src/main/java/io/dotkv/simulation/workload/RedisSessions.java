@@ -101,13 +101,25 @@ final class RedisSessions {
             return CompletableFuture.completedFuture(List.of(Reply.Failed.notApplied("The node is not used.")));
         }
         lookForHome();
-        List<Request> requests = pipeline.requests();
-        Replies replies = new Replies(requests.size(), pipeline.faulted());
+        Replies replies = new Replies(pipeline.requests().size(), pipeline.faulted());
         var _ = replies.all.thenAccept(all -> pipeline.left().accept(PipelineAnswer.of(all)));
+        return run(node, pipeline.requests(), replies);
+    }
+
+    /** Gives requests to a node on a new connection. The stage never ends if the node dies first. */
+    CompletionStage<List<Reply>> run(SimulatedNode node, List<Request> requests) {
+        return run(node, requests, new Replies(requests.size(), () -> {}));
+    }
+
+    private CompletionStage<List<Reply>> run(SimulatedNode node, List<Request> requests, Replies replies) {
         Session session = portOf(node).sessions.open(replies, node.endpoint().scheduler(), ANYBODY);
         requests.forEach(session::submit);
         session.dispatch();
         return replies.all.whenCompleteAsync((_, _) -> session.close(), session.scheduler()::execute);
+    }
+
+    List<CommandSpec> commandsOf(SimulatedNode node) {
+        return portOf(node).sessions.commands().all();
     }
 
     private Port portOf(SimulatedNode node) {
