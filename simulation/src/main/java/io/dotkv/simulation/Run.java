@@ -47,12 +47,10 @@ public final class Run {
     private final List<CheckedClients> others;
     private final AtomicLong tasks;
     private final WorldDriver driver;
-    private final boolean hasSingleFaults;
 
     private Run(long seed, RunOptions options, AtomicLong tasks) {
         this.seed = seed;
         this.tasks = tasks;
-        this.hasSingleFaults = options.workload() == RunOptions.Workload.ORDER;
         RandomSource random = new SeededRandom(seed);
         this.shape = RunProfile.draw(random.fork(), options);
         this.world = new World(seed, random, shape, options);
@@ -87,7 +85,7 @@ public final class Run {
                         clientPorts(),
                         options.regions()
                                 || shape.nodes() == shape.replicas()
-                                || world.firstRules().of(0) == PartitionRule.DATABASE));
+                                || world.firstRules().of(0) != PartitionRule.KEY));
             case REGIONAL -> List.of(new RegionalClients(clientPorts()));
             case FEEDS ->
                 List.of(
@@ -205,8 +203,8 @@ public final class Run {
     }
 
     private void disturb() {
-        if (hasSingleFaults) {
-            new SingleFaults(world).begin();
+        if (!others.isEmpty() && others.getFirst() instanceof OrderClients ordered) {
+            new SingleFaults(world, ordered).begin();
         } else {
             new Nemesis(world).begin();
         }

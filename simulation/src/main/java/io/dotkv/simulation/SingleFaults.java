@@ -11,11 +11,12 @@ import java.util.Map;
 
 /**
  * Strikes one node at a time, mostly the home, while the {@link OrderClients} are busy. It is whole again before the
- * next.
+ * next. Some cuts are followed by a kill, and some faults by a restart of all nodes.
  */
 final class SingleFaults {
     private static final int STRIKES = 4;
     private static final long LONGEST_NANOS = 4 * World.SECOND;
+    private static final int MOST_AHEAD_MILLIS = 5_000;
     private static final List<Fault> KINDS = List.of(
             Fault.KILL,
             Fault.STOP,
@@ -30,8 +31,10 @@ final class SingleFaults {
 
     private final World world;
     private final RandomSource random;
+    private final OrderClients clients;
 
-    SingleFaults(World world) {
+    SingleFaults(World world, OrderClients clients) {
+        this.clients = clients;
         this.world = world;
         this.random = world.random().fork();
     }
@@ -68,6 +71,9 @@ final class SingleFaults {
     }
 
     void begin() {
+        if (random.nextInt(2) == 0) {
+            world.nodes().forEach(node -> node.clock().jump(random.nextInt(MOST_AHEAD_MILLIS)));
+        }
         long firstNanos = OrderClients.untilFaultNanos(world.time().monotonicNanos());
         for (int strike = 0; strike < STRIKES; strike++) {
             world.time().schedule(this::strike, firstNanos + strike * OrderClients.PERIOD_NANOS);
@@ -88,10 +94,17 @@ final class SingleFaults {
         List<SimulatedNode> others =
                 world.nodes().stream().filter(other -> other != node).toList();
         List<Fault> kinds = List.copyOf(world.shape().faults().keySet());
-        Fault fault = random.nextInt(4) == 0 ? Fault.KILL : kinds.get(random.nextInt(kinds.size()));
+        Fault fault = switch (random.nextInt(6)) {
+            case 0 -> Fault.KILL;
+            case 1 -> Fault.PARTITION;
+            default -> kinds.get(random.nextInt(kinds.size()));
+        };
         long nanos = 1 + Long.remainderUnsigned(random.nextLong(), LONGEST_NANOS);
         boolean isHeard = random.nextInt(2) == 0;
         world.trace().event(node.id().name(), "is struck by " + fault);
+        // A node with a slow disk stays the home, so commands can miss their deadlines.
+        boolean sparesOthers = fault != Fault.SLOW_DISK && world.shape().replicas() >= 3;
+        clients.expectErrorsAt(sparesOthers ? List.of(node) : world.nodes());
         switch (fault) {
             case STOP -> node.stop();
             case PAUSE -> node.endpoint().pause(nanos);
@@ -116,7 +129,21 @@ final class SingleFaults {
                             node.disk().slowDown(0);
                         },
                         nanos);
-        world.time().schedule(node::start, LONGEST_NANOS);
+        world.time().schedule(() -> world.nodes().forEach(SimulatedNode::start), LONGEST_NANOS);
+        long sequelNanos = Long.remainderUnsigned(random.nextLong(), nanos);
+        if ((fault == Fault.PARTITION || fault == Fault.DEAF_OR_MUTE) && random.nextInt(3) > 0) {
+            SimulatedNode killed = random.nextInt(2) == 0 ? node : world.anyNode(random);
+            world.time().schedule(() -> killAfter(node, List.of(killed)), sequelNanos);
+        } else if (fault != Fault.LOST_DISK && random.nextInt(6) == 0) {
+            world.time().schedule(() -> killAfter(node, world.nodes()), random.nextInt(2) * sequelNanos);
+        }
+    }
+
+    private void killAfter(SimulatedNode struck, List<SimulatedNode> killed) {
+        if (!killed.equals(List.of(struck))) {
+            clients.expectErrorsAt(world.nodes());
+        }
+        killed.forEach(SimulatedNode::kill);
     }
 
     private void cut(SimulatedNode node, SimulatedNode other, boolean outwards, boolean inwards) {

@@ -32,8 +32,6 @@ public enum Excuse {
     REGION_GIVEN_UP(false),
     /** A transaction or script of database 0 has had an unknown outcome where commands have no home. */
     PARTIAL_TRANSACTION(false),
-    /** A failed home has run a single push or pop, which has merged later, at its old place in the list. */
-    LATE_LIST_CHANGE(false),
     /** A node still had a connection to a process that had ended in a cut. */
     DEAD_CONNECTION(false);
 

@@ -44,9 +44,10 @@ public final class JobHistory implements CommandHistory {
      *
      * @param prefix of its keys
      * @param isAtomic whether its transactions, scripts and moves are atomic
+     * @param hasOneOrder whether its programs run in one order if they have a home, also during faults
      * @param mostAtOnce how many jobs one transaction can add
      */
-    public record Settings(int database, String prefix, boolean isAtomic, int mostAtOnce) {}
+    public record Settings(int database, String prefix, boolean isAtomic, boolean hasOneOrder, int mostAtOnce) {}
 
     private final Settings settings;
     private final History history;
@@ -62,7 +63,7 @@ public final class JobHistory implements CommandHistory {
         this.settings = settings;
         this.history = history;
         this.queue = new JobQueue(settings.prefix);
-        this.ledger = new JobLedger(queue, settings.isAtomic, isWhole, history.excuses());
+        this.ledger = new JobLedger(queue, settings.isAtomic, settings.hasOneOrder, isWhole, history.excuses());
         queue.sharedKeys().forEach(key -> history.commanded(Key.of(key)));
     }
 
@@ -140,7 +141,10 @@ public final class JobHistory implements CommandHistory {
         return new Pipeline(
                 settings.database,
                 List.of("BRPOP " + queue.waiting() + " " + BLOCK_SECONDS),
-                answer -> jobIn(answer).ifPresent(job -> job.takes++),
+                answer -> jobIn(answer).ifPresent(job -> {
+                    job.takes++;
+                    job.pops++;
+                }),
                 answer -> jobIn(answer)
                         .ifPresent(job -> job.poppedNanos = Math.min(job.poppedNanos, history.nowNanos())));
     }

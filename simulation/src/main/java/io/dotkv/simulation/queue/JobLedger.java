@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  * <li>An acknowledged job has its data, and is waiting, active or done, unless a {@code BRPOP} has sent it to a worker.
  * An acknowledged finish stays. <li>No job appears that nobody has added, and none is done that nobody has finished.
  * <li>With a home, each program is whole or absent in the end.
- * <li>If programs are atomic, each is seen whole or not at all. A job is then taken again only after a reaper has put
- * it back.
+ * <li>If programs are atomic, each is seen whole or not at all.
+ * <li>If they are atomic, or have a home in a cluster without regions, no job is listed twice. A job is then taken
+ * again only after a reaper has put it back.
  * </ul>
  */
 final class JobLedger {
@@ -25,11 +26,13 @@ final class JobLedger {
     private final String prefix;
     private final boolean isAtomic;
     private final LongPredicate isWhole;
+    private final LongPredicate isOrdered;
     private final Excuses excuses;
     private final Map<String, TrackedJob> jobs = new LinkedHashMap<>();
     private @Nullable String violation;
 
-    JobLedger(JobQueue queue, boolean isAtomic, LongPredicate isWhole, Excuses excuses) {
+    JobLedger(JobQueue queue, boolean isAtomic, boolean hasOneOrder, LongPredicate isWhole, Excuses excuses) {
+        this.isOrdered = sentNanos -> isAtomic || (hasOneOrder && isWhole.test(sentNanos));
         this.isWhole = sentNanos -> isAtomic || isWhole.test(sentNanos);
         this.prefix = queue.prefix();
         this.isAtomic = isAtomic;
@@ -70,7 +73,7 @@ final class JobLedger {
                     "is done, but nobody has finished it: " + seen);
             require(
                     !isWhole.test(job.sentNanos)
-                            || ((!isAtomic || seen.copies() <= 1)
+                            || ((!isOrdered.test(job.sentNanos) || seen.copies() <= 1)
                                     && (seen.hasData() == seen.isKept() || job.isPopped())
                                     && seen.hasResult() == seen.isDone()),
                     job.name,
@@ -102,7 +105,7 @@ final class JobLedger {
         for (TrackedJob job : asked) {
             int stalls = snapshot.seen(job).stalls();
             require(
-                    !isAtomic || job.takes <= 1 + stalls,
+                    !isOrdered.test(job.sentNanos) || job.takes - (isAtomic ? 0 : job.pops) <= 1 + stalls,
                     job.name,
                     "was taken " + job.takes + " times, and put back " + stalls + " times");
         }

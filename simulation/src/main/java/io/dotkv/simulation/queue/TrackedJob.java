@@ -41,6 +41,8 @@ final class TrackedJob {
 
     /** How often a worker has got it. */
     int takes;
+    /** How many of those were by {@code BRPOP}, which leaves the job in its list if the node fails. */
+    int pops;
     /** When the first reply of a {@code BRPOP} with it has left its node. The job is in no list afterwards. */
     long poppedNanos = Long.MAX_VALUE;
 

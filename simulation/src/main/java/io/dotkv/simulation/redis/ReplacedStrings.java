@@ -3,6 +3,7 @@ package io.dotkv.simulation.redis;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.simulation.history.Attempt;
+import io.dotkv.simulation.history.Attempts;
 import io.dotkv.simulation.history.Excuse;
 import io.dotkv.simulation.history.History;
 import java.nio.charset.StandardCharsets;
@@ -29,6 +30,7 @@ public final class ReplacedStrings implements CommandHistory {
     private static final String EXPIRING = "brief";
 
     private final History history;
+    private final Attempts excusing;
     private final SortedMap<String, Register> registers = new TreeMap<>();
     private int calls;
 
@@ -59,7 +61,8 @@ public final class ReplacedStrings implements CommandHistory {
         }
     }
 
-    public ReplacedStrings(History history) {
+    public ReplacedStrings(History history, Attempts excusing) {
+        this.excusing = excusing;
         this.history = history;
     }
 
@@ -124,7 +127,7 @@ public final class ReplacedStrings implements CommandHistory {
                 && register.writes.stream().noneMatch(write -> write.value.equals(found))) {
             return Optional.of("which was refused or never sent");
         }
-        if (register.replaced.contains(found) && !history.attempts().excusesReturnOfString(key, found)) {
+        if (register.replaced.contains(found) && !excusing.excusesReturnOfString(key, found)) {
             return Optional.of("which a command has replaced");
         }
         return register.writes.stream()
@@ -140,7 +143,7 @@ public final class ReplacedStrings implements CommandHistory {
     }
 
     private boolean isExcused(Write lost, Key key, Register register) {
-        List<List<Attempt>> commands = history.attempts().of(key);
+        List<List<Attempt>> commands = excusing.of(key);
         List<Attempt> all = commands.stream().flatMap(List::stream).toList();
         boolean hasLateEnd = commands.stream()
                 .filter(attempts -> attempts.size() > 1)

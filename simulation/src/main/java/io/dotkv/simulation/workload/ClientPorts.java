@@ -1,6 +1,7 @@
 package io.dotkv.simulation.workload;
 
 import io.dotkv.kernel.ports.RandomSource;
+import io.dotkv.simulation.history.Attempts;
 import io.dotkv.simulation.history.History;
 import io.dotkv.simulation.history.Violation;
 import io.dotkv.simulation.machine.NodeProcess;
@@ -31,6 +32,22 @@ public record ClientPorts(
     /** For clients that call only the nodes of one region. */
     ClientPorts in(String region) {
         return new ClientPorts(world, client, nodes, random, history, violations, place.in(region));
+    }
+
+    /** For clients that call only one node. */
+    ClientPorts at(SimulatedNode node) {
+        ClientPlace there = new ClientPlace(List.of(node), place.regions(), place.local(), place.calmRoundTripNanos());
+        return new ClientPorts(world, client, nodes, random, history, violations, there);
+    }
+
+    /** Whether all commands run in one order, because the cluster has no regions. */
+    boolean hasOneOrder() {
+        return nodes.stream().allMatch(node -> node.region().isEmpty());
+    }
+
+    /** The attempts that can excuse a command for counting twice, or for coming late. In one order, none can. */
+    Attempts excusingAttempts() {
+        return hasOneOrder() ? new Attempts(this::nowNanos) : history.attempts();
     }
 
     /** For clients that stay in one region, if there are regions. */

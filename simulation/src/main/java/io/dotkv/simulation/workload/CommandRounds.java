@@ -49,6 +49,11 @@ final class CommandRounds {
         return new CommandRounds(ports.inOneRegion(), sessions);
     }
 
+    /** The same sessions, of which only those of one node are called. */
+    CommandRounds at(SimulatedNode node) {
+        return new CommandRounds(ports.at(node), sessions);
+    }
+
     /** Former members start and stop again for ever, which is a fault for the transactions that they run. */
     void useOnly(Set<NodeId> members) {
         sessions.useOnly(members);

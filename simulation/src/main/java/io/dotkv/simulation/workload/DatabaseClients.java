@@ -42,12 +42,12 @@ public final class DatabaseClients implements CheckedClients {
                         "StreamsMerge",
                         "A stream loses no entry and repeats no id, and its group delivers each entry."),
                 new Checked(
-                        new ExpiringFields(ports.history().attempts()),
+                        new ExpiringFields(ports.excusingAttempts()),
                         2,
                         "FieldsExpireAlone",
                         "The expiry of a field neither ends another field nor undoes a delete."),
                 new Checked(
-                        new SeveralDatabases(ports.history().attempts()),
+                        new SeveralDatabases(ports.excusingAttempts()),
                         2,
                         "DatabasesStayApart",
                         "Each database has what was written there, and nothing else."));

@@ -1,15 +1,19 @@
 package io.dotkv.simulation.workload;
 
 import io.dotkv.simulation.history.FinalState;
+import io.dotkv.simulation.machine.SimulatedNode;
 import io.dotkv.simulation.redis.LinearHistory;
+import io.dotkv.simulation.redis.Pipeline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /**
  * Clients whose commands in database 0 must be linearizable during faults. They are busy just before each fault, so
- * that it meets commands in every stage, and go on slowly with the same keys, so that they see what a failed node
- * brings back.
+ * that it meets commands in every stage, and go on slowly with the same keys. Half of the time they leave those keys
+ * soon after the takeover, so that no later write hides what a failed node brings back. The clients of the nodes that
+ * a fault has spared must get no error.
  */
 public final class OrderClients implements CheckedClients {
     /** A fault comes at each multiple of this time. */
@@ -17,20 +21,22 @@ public final class OrderClients implements CheckedClients {
 
     private static final long BUSY_NANOS = 300 * ClientPorts.MILLI;
     private static final int BUSY_CLIENTS = 9;
-    private static final int SLOW_CLIENTS = 3;
+    private static final long TAKEOVER_NANOS = 2_000 * ClientPorts.MILLI;
 
     private final ClientPorts ports;
     private final CommandRounds rounds;
     private final LinearHistory history;
     private final List<CompletableFuture<?>> clients = new ArrayList<>();
+    private final List<String> errors = new ArrayList<>();
+    private List<SimulatedNode> struck = List.of();
     private boolean isOver;
 
     /**
-     * @param hasHome whether all keys have the same replicas. Otherwise a fault can leave a part of a transaction
+     * @param hasHome whether the keys of one tag have the same replicas. Otherwise a fault can leave a part of a transaction
      */
     public OrderClients(ClientPorts ports, boolean hasHome) {
-        this.ports = ports;
-        this.rounds = new CommandRounds(ports.inOneRegion());
+        this.ports = ports.inOneRegion();
+        this.rounds = new CommandRounds(this.ports);
         this.history = LinearHistory.duringFaults(ports.history(), hasHome);
     }
 
@@ -38,23 +44,44 @@ public final class OrderClients implements CheckedClients {
         return PERIOD_NANOS - nowNanos % PERIOD_NANOS;
     }
 
+    /** Until the next fault, only the clients of these nodes may get errors. */
+    public void expectErrorsAt(List<SimulatedNode> nodes) {
+        struck = nodes;
+    }
+
     @Override
     public void begin() {
-        for (int client = 0; client < SLOW_CLIENTS; client++) {
-            clients.add(rounds.work(history, 600, () -> !isOver));
-        }
+        ports.place().called().forEach(node -> work(node, 600, () -> !isOver));
         ports.client().in(untilFaultNanos(ports.nowNanos() + BUSY_NANOS), this::beBusy);
     }
 
     private void beBusy() {
         if (!isOver) {
             long endNanos = ports.nowNanos() + BUSY_NANOS;
-            history.turnToNewKeys();
+            List<SimulatedNode> nodes = ports.place().called();
+            history.turnToNewKeys(ports.random());
             for (int client = 0; client < BUSY_CLIENTS; client++) {
-                clients.add(rounds.work(history, 5, () -> ports.nowNanos() < endNanos));
+                work(nodes.get(client % nodes.size()), 5, () -> ports.nowNanos() < endNanos);
+            }
+            if (ports.random().nextInt(2) == 0) {
+                ports.client().in(BUSY_NANOS + TAKEOVER_NANOS, () -> history.turnToNewKeys(ports.random()));
             }
             ports.client().in(PERIOD_NANOS, this::beBusy);
         }
+    }
+
+    private void work(SimulatedNode node, int thinkMillis, BooleanSupplier goesOn) {
+        clients.add(rounds.at(node).send(random -> watched(history.next(random), node), thinkMillis, goesOn));
+    }
+
+    private Pipeline watched(Pipeline pipeline, SimulatedNode node) {
+        boolean wasStruck = struck.contains(node);
+        return new Pipeline(pipeline.database(), pipeline.lines(), pipeline.ended().andThen(answer -> {
+            if (!answer.isDone() && !wasStruck && !struck.contains(node)) {
+                errors.add(pipeline.lines() + " at " + node.id() + " got " + answer.words() + " after "
+                        + ports.nowNanos() / ClientPorts.MILLI + " ms of the run");
+            }
+        }));
     }
 
     @Override
@@ -67,6 +94,10 @@ public final class OrderClients implements CheckedClients {
         rounds.useOnly(rest.views().keySet());
         return CommandRounds.all(clients.stream())
                 .thenCompose(_ -> rounds.check(
-                        history, "CommandsAreLinearizable", "With one fault at a time, database 0 is linearizable."));
+                        history, "CommandsAreLinearizable", "Within a region, database 0 is linearizable."))
+                .thenRun(() -> errors.stream().findFirst().ifPresent(first -> ports.violated(
+                        "SurvivorsGetNoError",
+                        "After one fault, the clients of the other nodes get no error.",
+                        first + ", as the first of " + errors.size())));
     }
 }

@@ -36,8 +36,8 @@ public final class RedisClients implements CheckedClients {
         this.ports = ports;
         this.rounds = new CommandRounds(ports);
         this.strict = new LinearHistory(1, ports::nowNanos);
-        this.merging = new MergingHistory(0, ports.history().attempts());
-        this.strings = new ReplacedStrings(ports.history());
+        this.merging = new MergingHistory(0, ports.excusingAttempts());
+        this.strings = new ReplacedStrings(ports.history(), ports.excusingAttempts());
     }
 
     @Override

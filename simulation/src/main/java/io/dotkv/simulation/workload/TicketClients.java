@@ -4,18 +4,22 @@ import io.dotkv.replication.api.Consistency;
 import io.dotkv.simulation.history.FinalState;
 import io.dotkv.simulation.queue.TicketHistory;
 import io.dotkv.simulation.redis.CommandHistory;
+import io.dotkv.simulation.redis.LinearHistory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Clients of one region at its default level, whose acknowledged commands must not conflict during any faults. */
+/** Clients of one region at its default level, whose commands must keep one order during any faults. */
 public final class TicketClients implements CheckedClients {
 
     private static final int CLIENTS = 8;
+    private static final int LINEAR_CLIENTS = 4;
+    private static final int TURN_MILLIS = 10_000;
 
     private final ClientPorts ports;
     private final CommandRounds rounds;
     private final CommandHistory tickets;
+    private final LinearHistory linear;
     private final List<CompletableFuture<?>> clients = new ArrayList<>();
     private boolean isOver;
 
@@ -23,6 +27,7 @@ public final class TicketClients implements CheckedClients {
         this.ports = everywhere.inOneRegion();
         this.rounds = new CommandRounds(ports);
         this.tickets = new TicketHistory(ports.history());
+        this.linear = LinearHistory.duringFaults(ports.history(), false);
     }
 
     @Override
@@ -35,6 +40,17 @@ public final class TicketClients implements CheckedClients {
             for (int client = 0; client < CLIENTS; client++) {
                 clients.add(rounds.work(tickets, thinkMillis, () -> !isOver));
             }
+            for (int client = 0; client < LINEAR_CLIENTS; client++) {
+                clients.add(rounds.work(linear, thinkMillis, () -> !isOver));
+            }
+            turnToNewKeys();
+        }
+    }
+
+    private void turnToNewKeys() {
+        if (!isOver) {
+            linear.turnToNewKeys(ports.random());
+            ports.within(TURN_MILLIS, this::turnToNewKeys);
         }
     }
 
@@ -50,6 +66,7 @@ public final class TicketClients implements CheckedClients {
                 .thenCompose(_ -> rounds.check(
                         tickets,
                         "OneHomeAtATime",
-                        "No number, lock or element goes to two clients, and a read misses no acknowledged command."));
+                        "No number, lock or element goes to two clients, and a read misses no acknowledged command."))
+                .thenCompose(_ -> rounds.check(linear, "CommandsAreLinearizable", "Within a region, database 0 is linearizable."));
     }
 }

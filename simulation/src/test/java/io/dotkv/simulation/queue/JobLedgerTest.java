@@ -35,9 +35,12 @@ class JobLedgerTest {
             true,  added halfTransaction, 0 0 0 j1 nil nil,       is lost
             false, home added halfTransaction, 0 0 0 j1 nil nil,  is lost
             false, home unknown,          0 0 0 j1 nil nil,       a part of a program
+            false, home added,            1 j1 1 j1 0 j1 nil nil, a part of a program
+            false, home regions added,    1 j1 1 j1 0 j1 nil nil, fine
+            false, home added taken taken, 0 1 j1 0 j1 nil nil,   was taken 2 times
             """)
     void aJobIsJudgedByWhatItsClientsWereTold(boolean isAtomic, String events, String answer, String verdict) {
-        JobLedger ledger = new JobLedger(new JobQueue("q:"), isAtomic, _ -> events.contains("home"), excuses);
+        JobLedger ledger = new JobLedger(new JobQueue("q:"), isAtomic, !events.contains("regions"), _ -> events.contains("home"), excuses);
         List<TrackedJob> jobs = List.of(ledger.newJob());
         List.of(events.split(" ", -1)).forEach(event -> tell(jobs.getFirst(), event));
         QueueSnapshot snapshot =
@@ -59,7 +62,7 @@ class JobLedgerTest {
                 job.adding.notApplied();
             }
             case "taken" -> job.takes++;
-            case "home" -> {}
+            case "home", "regions" -> {}
             case "finished" -> acknowledge(job.finishing);
             case "halfScript" -> job.finishing.sent();
             case "halfTransaction" -> {
