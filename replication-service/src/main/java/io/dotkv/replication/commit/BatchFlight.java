@@ -67,7 +67,7 @@ final class BatchFlight {
             round++;
             holders.clear();
         }
-        boolean counts = isDoubted || ofRound == round;
+        boolean counts = isDoubted || (ofRound == round && (phase == Phase.PROPOSED || fences.covers(fence)));
         holders.set(member, counts);
         return counts && !isDoubted;
     }

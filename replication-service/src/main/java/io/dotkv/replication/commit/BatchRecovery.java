@@ -20,7 +20,6 @@ import io.dotkv.storage.api.Term;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -29,6 +28,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
@@ -38,13 +38,20 @@ import java.util.stream.Stream;
 /**
  * Decides the undecided batches of some partitions in a new term, as a view change of Viewstamped Replication does. The
  * replicas promise the term, store which batches are kept, and apply those. A home then catches up, and proposes its
- * own batches in that term. The own storage takes part in each step.
+ * own batches in that term. The own storage takes part in each step, except under the topology of a guest: its
+ * terms may then be those of another region.
  *
  * <p>On the scheduler of the layer.
  */
 final class BatchRecovery {
     /** A recovery begins again if it finds a higher term, a newer fence, or a batch with further partitions. */
     private static final int MAX_BEGINNINGS = 8;
+
+    /**
+     * A home waits so long for the receipts of all replicas that respond, also of those that have not promised. A
+     * majority is not enough if one of it has just restarted, and forgotten its receipts.
+     */
+    private static final long RECEIPTS_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final CompletionStage<Boolean> FAILED = CompletableFuture.completedFuture(false);
 
@@ -98,11 +105,13 @@ final class BatchRecovery {
         term = new Term(counterAbove.applyAsLong(highest().counter()), own);
         BatchCall.Prepare call =
                 new BatchCall.Prepare(topology.placement(), term, partitions(), opening, calls.deadlineNanos());
-        return calls.ask(
-                        Sets.union(new TreeSet<>(quorum.members()), Set.of(own)),
-                        member -> calls.call(member, call),
-                        this::suffice)
+        return calls.ask(members(), member -> calls.call(member, call), this::suffice)
                 .thenCompose(this::prepared);
+    }
+
+    private Set<Integer> members() {
+        Set<Integer> replicas = new TreeSet<>(new BatchQuorum(electorates.values()).members());
+        return topology.isGuest() ? replicas : Sets.union(replicas, Set.of(own));
     }
 
     private Term highest() {
@@ -110,7 +119,7 @@ final class BatchRecovery {
     }
 
     private boolean suffice(Map<Integer, BatchCall.Prepared> some) {
-        return some.containsKey(own) && RecoveryPlan.suffice(electorates.values(), some);
+        return (topology.isGuest() || some.containsKey(own)) && RecoveryPlan.suffice(electorates.values(), some);
     }
 
     private boolean haveEnough(Map<Integer, ?> answers) {
@@ -146,19 +155,20 @@ final class BatchRecovery {
                         .flatMap(batch -> Stream.ofNullable(batch.firstWrite()))
                         .toList(),
                 calls.deadlineNanos());
+        long untilNanos = calls.clock().monotonicNanos() + (opening.isEmpty() ? 0 : RECEIPTS_NANOS);
         return calls.ask(
-                        answers.keySet(),
+                        members(),
                         member -> restore(member, plan.kept()).thenCompose(_ -> calls.call(member, call)),
-                        this::haveEnough)
+                        some -> haveEnough(some) && calls.clock().monotonicNanos() - untilNanos >= 0)
                 .thenCompose(accepted -> areDoubted(accepted, BatchCall.Accepted::fence)
                         ? run()
                         : haveEnough(accepted) ? commit(plan, accepted) : FAILED);
     }
 
     private boolean holds(int member, BatchId id) {
-        return Iterables.any(
-                Objects.requireNonNull(promises.get(member)).held(),
-                held -> held.header().id().equals(id));
+        BatchCall.Prepared promise = promises.get(member);
+        return promise != null
+                && Iterables.any(promise.held(), held -> held.header().id().equals(id));
     }
 
     /** Brings a member the kept batches that it lacks. If that fails, the member refuses the next step. */
@@ -217,7 +227,7 @@ final class BatchRecovery {
 
     /** A storage that misses the call begins a recovery of its own. */
     private void tell(BatchCall<?> call) {
-        for (int member : promises.keySet()) {
+        for (int member : Iterables.filter(members(), calls.electorates()::responds)) {
             var _ = calls.call(member, call);
         }
     }

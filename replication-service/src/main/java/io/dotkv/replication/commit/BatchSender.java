@@ -257,7 +257,7 @@ public final class BatchSender {
         if (flight != null && flight.phase == Phase.COMMITTED) {
             newsFor(member, nowNanos).committed.remove(id);
             flight.applied.set(member);
-            if (flight.quorum.isReachedBy(flight.applied::get)) {
+            if (flight.quorum.isReachedBy(each -> flight.applied.get(each) && flight.holders.get(each))) {
                 flights.remove(id);
                 enter(flight, Phase.STABLE, nowNanos);
             }

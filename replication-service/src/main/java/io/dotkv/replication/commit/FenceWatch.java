@@ -1,6 +1,7 @@
 package io.dotkv.replication.commit;
 
 import io.dotkv.storage.api.Confirmation;
+
 /**
  * Tells from the {@linkplain io.dotkv.storage.api.Confirmation#fence fences} of answers whether a replica that has
  * answered earlier may have lost its disk and caught up since. One thread at a time.
@@ -12,6 +13,11 @@ public final class FenceWatch {
     /** @param version a version of the agreed state that was known before the first call was sent */
     public FenceWatch(long version) {
         this.known = version;
+    }
+
+    /** Whether an answer with this fence casts no doubt on the earlier ones. */
+    public boolean covers(long fence) {
+        return fence <= known;
     }
 
     /** Takes the fence of an answer. If this returns true, no call that was sent so far counts. */

@@ -17,6 +17,7 @@ import io.dotkv.cluster.api.state.StateChange;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.ReplicationPorts;
+import io.dotkv.replication.commit.ShrinkRecoveries;
 import io.dotkv.replication.route.GatheredAnswers;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
@@ -69,6 +70,7 @@ public final class RebalanceWork {
     private final ReplicationPorts surroundings;
     private final RebalanceDecision decision = new RebalanceDecision();
     private final EpochPacing pacing;
+    private final ShrinkRecoveries shrinks;
     private @Nullable ClusterView view;
     private @Nullable Topology topology;
     private boolean isBusy;
@@ -91,6 +93,7 @@ public final class RebalanceWork {
         this.cluster = cluster;
         this.surroundings = surroundings;
         this.pacing = new EpochPacing(surroundings);
+        this.shrinks = new ShrinkRecoveries(surroundings.clock(), surroundings.scheduler());
     }
 
     public void viewed(ClusterView newer, Topology newerTopology) {
@@ -261,6 +264,7 @@ public final class RebalanceWork {
     private void goOn(ClusterView current, Topology known) {
         NumberedLayout layout = known.agreement().state().layout();
         Set<PartitionId> asked = new LinkedHashSet<>(layout.which(Placement::isMoving));
+        Set<PartitionId> unrecovered = shrinks.pending(known);
         Set<NodeId> holders = new LinkedHashSet<>();
         asked.forEach(partition -> holders.addAll(known.agreement().membersOf(partition)));
         List<ReplicaClient> replicas = holders.stream()
@@ -273,13 +277,15 @@ public final class RebalanceWork {
                 replicas,
                 surroundings.scheduler(),
                 GatheredAnswers.calling(new Requests.Clocks(asked)),
-                answers -> surroundings.scheduler().execute(() -> answered(current, known, asked, answers)));
+                answers ->
+                        surroundings.scheduler().execute(() -> answered(current, known, asked, unrecovered, answers)));
     }
 
     private void answered(
             ClusterView current,
             Topology known,
             Set<PartitionId> asked,
+            Set<PartitionId> unrecovered,
             Map<ReplicaClient, Outcome<List<PartitionClock>>> answers) {
         isBusy = false;
         Agreement agreement = known.agreement();
@@ -290,6 +296,7 @@ public final class RebalanceWork {
             told.forEach(clock -> Optional.ofNullable(clocks.get(clock.partition()))
                     .ifPresent(ofPartition -> ofPartition.put(number, clock)));
         });
+        clocks.keySet().removeAll(unrecovered);
         ClusterState state = agreement.state();
         BitSet away = away(current, state);
         List<PartitionId> hopeless = asked.stream()

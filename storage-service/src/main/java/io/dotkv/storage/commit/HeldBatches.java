@@ -114,7 +114,9 @@ public final class HeldBatches {
         @Override
         public void dropped(BatchId id) {
             HeldBatch held = Objects.requireNonNull(byId.get(id));
-            if (!held.isTentative()) {
+            if (held.isTentative()) {
+                acceptor.load(held.batch.header());
+            } else {
                 end(held);
             }
         }
@@ -191,7 +193,6 @@ public final class HeldBatches {
     synchronized boolean accept(BatchCall.Accept call, Shard shard) {
         List<HeldBatch> kept =
                 call.kept().stream().map(byId::get).filter(Objects::nonNull).toList();
-        kept.forEach(held -> acceptor.load(held.batch.header()));
         boolean isTaken = acceptor.accept(call.term(), call.partitions(), call.kept(), new Storing(shard));
         if (isTaken) {
             kept.forEach(held -> store(held.batch.in(call.term()), null, shard));
