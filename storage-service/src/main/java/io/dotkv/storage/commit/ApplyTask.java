@@ -124,12 +124,19 @@ final class ApplyTask implements Task {
         if (held.own != null) {
             ports.programs().committed(held.own.program());
         }
-        ports.held().applied(held, isWhole);
+        end(isWhole);
     }
 
     @Override
     public void failed(String reason) {
-        ports.held().applied(held, false);
+        end(false);
+    }
+
+    private void end(boolean isWritten) {
+        ports.held().applied(held, isWritten);
+        if (held.own != null) {
+            held.own.applied();
+        }
     }
 
     @Override

@@ -169,9 +169,21 @@ public final class TentativeBatch implements Task {
         home.outbox().stored(batch.id(), home.ports().fenceOf(batch.header().partitions()));
     }
 
-    /** Answers the calls. The keys stay held until the rows are written. */
+    /**
+     * Answers the calls of commands. The keys stay held until the rows are written. A program waits for that, or the
+     * next one would get its latches before the commands that wait for the keys.
+     */
     void committed() {
-        end(Outcome.done(true));
+        if (peers != null) {
+            end(Outcome.done(true));
+        }
+    }
+
+    /** The attempt to write the rows of the committed batch has ended. */
+    void applied() {
+        if (peers == null) {
+            end(Outcome.done(true));
+        }
     }
 
     /** Stages the rows for good, in a task at the shards of all partitions. */
