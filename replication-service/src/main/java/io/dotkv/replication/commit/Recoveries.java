@@ -1,5 +1,6 @@
 package io.dotkv.replication.commit;
 
+import io.dotkv.replication.api.Consistency;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import io.dotkv.kernel.Actor;
@@ -48,6 +49,9 @@ final class Recoveries {
     private static final long ORPHAN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private static final long OVERDUE_NANOS = TimeUnit.SECONDS.toNanos(2);
+private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
+/** So many recoveries in a row have to fail before the log tells of it. */
+private static final int MANY_FAILURES = 50;
 
     private final Storage storage;
     private final RequestPorts port;
@@ -63,6 +67,7 @@ final class Recoveries {
     private long failedAfterNanos;
 
     private boolean isListing;
+private int failures;
 
     private record Kind(List<Integer> members, Quorum joint, HomeEpoch epoch) {}
 
@@ -135,7 +140,9 @@ final class Recoveries {
                         .member(home.node())
                         .filter(member -> member.boot() > origin.boot())
                         .isPresent();
-        return held.ageNanos() > (isOrphan ? ORPHAN_NANOS : OVERDUE_NANOS) + 3 * failedAfterNanos;
+        // The replicas take turns in their order of preference, so that they seldom outbid each other.
+long before = held.isTentative() ? 0 : topology.ranked(held.header().partitions().first(), Consistency.DEFAULT).stream().takeWhile(each -> !each.isOwn()).filter(ReplicaClient::responds).count();
+return held.ageNanos() > (isOrphan ? ORPHAN_NANOS : OVERDUE_NANOS) + before * TURN_NANOS + 3 * failedAfterNanos;
     }
 
     /** Partitions with other replicas are recovered apart, so that those without a majority hold up no others. */
@@ -156,8 +163,8 @@ final class Recoveries {
     private void run(SortedSet<PartitionId> partitions, HomeEpoch epoch) {
         long beganNanos = port.clock().monotonicNanos();
         running.addAll(partitions);
-        BatchRecovery recovery = new BatchRecovery(
-                new RecoveryCalls(electorates(), port.clock(), scheduler),
+        RecoveryCalls calls = new RecoveryCalls(electorates(), port.clock(), scheduler);
+BatchRecovery recovery = new BatchRecovery(calls,
                 partitions,
                 epoch,
                 above -> counter = Math.max(counter, above) + 1);
@@ -169,7 +176,11 @@ final class Recoveries {
                 partitions.forEach(partition -> recovered.put(partition, recovery.term()));
                 opened.addAndGet(epoch.isNone() ? 0 : 1);
                 failedAfterNanos = 0;
-            } else {
+failures = 0;
+} else {
+if (!calls.trouble().isEmpty() && ++failures == MANY_FAILURES) {
+    LOG.warn("The replicas cannot decide on the last commands of a home, so further commands wait: {}", calls.trouble());
+}
                 failedAfterNanos = Math.min(OVERDUE_NANOS, port.clock().monotonicNanos() - beganNanos);
             }
         });

@@ -24,11 +24,39 @@ import java.util.function.Predicate;
  * Makes the calls of a recovery. It waits for no storage that does not respond, and only briefly for the rest once the
  * answers suffice. On the scheduler of the layer.
  */
-record RecoveryCalls(Electorates electorates, Clock clock, Scheduler scheduler) {
+final class RecoveryCalls {
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    long deadlineNanos() {
+    private final Electorates electorates;
+private final Clock clock;
+private final Scheduler scheduler;
+private String trouble = "";
+
+RecoveryCalls(Electorates electorates, Clock clock, Scheduler scheduler) {
+this.electorates = electorates;
+this.clock = clock;
+this.scheduler = scheduler;
+}
+
+Electorates electorates() {
+return electorates;
+}
+
+Clock clock() {
+return clock;
+}
+
+Scheduler scheduler() {
+return scheduler;
+}
+
+/** Why a call has failed last; empty if none has. */
+String trouble() {
+return trouble;
+}
+
+long deadlineNanos() {
         return clock.monotonicNanos() + PATIENCE_NANOS;
     }
 
@@ -54,7 +82,8 @@ record RecoveryCalls(Electorates electorates, Clock clock, Scheduler scheduler) 
                         if (!ended.isDone() && outcome instanceof Outcome.Done<T>(T answer)) {
                             answers.put(member, answer);
                         }
-                        if (awaited.remove(member) && awaited.isEmpty()) {
+                        trouble = outcome instanceof Outcome.Done ? trouble : outcome.trouble();
+if (awaited.remove(member) && awaited.isEmpty()) {
                             ended.complete(answers);
                         }
                     }));

@@ -93,7 +93,8 @@ final class BatchCodec {
     }
 
     static CallTicket decode(Ticket ticket) throws MalformedException {
-        if (ticket.getNumber() == 0) {
+        // The number 0 only carries a floor.
+        if (ticket.getNumber() == 0 && ticket.getFloor() == 0) {
             throw new MalformedException("the number of a ticket is missing");
         }
         return new CallTicket(
