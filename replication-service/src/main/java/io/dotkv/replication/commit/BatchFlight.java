@@ -21,7 +21,7 @@ final class BatchFlight {
 
     final BitSet applied = new BitSet();
     BatchQuorum quorum;
-    /** An answer counts only if no fence has been doubted since its call was sent. */
+    /** An answer counts only if no fence has been doubted, and no placement has changed, since its call was sent. */
     int round;
 
     long sentNanos;
@@ -42,14 +42,26 @@ final class BatchFlight {
         this.beganNanos = nowNanos;
         this.fences = new FenceWatch(electorates.topology().agreement().state().version());
         this.quorum = quorumOf(batch, electorates);
+        this.round = isPlacedAfter(batch.placement(), electorates) ? 1 : 0;
     }
 
-    /** The holds so far also count under a newer topology. */
+    /**
+     * The holds so far do not count under a newer placement. Their replicas may have made the batch void since, without
+     * the knowledge of a replica that has joined.
+     */
     void under(Electorates newest) {
         if (!newest.equals(electorates)) {
+            if (isPlacedAfter(electorates.topology().placement(), newest)) {
+                round++;
+                holders.clear();
+            }
             electorates = newest;
             quorum = quorumOf(batch, newest);
         }
+    }
+
+    private boolean isPlacedAfter(long placement, Electorates under) {
+        return Iterables.any(batch.header().partitions(), each -> under.of(each).placement() > placement);
     }
 
     private static BatchQuorum quorumOf(CommandBatch batch, Electorates electorates) {
@@ -62,12 +74,12 @@ final class BatchFlight {
 
     /** Counts a hold. Returns false if the other replicas have to be asked again. */
     boolean held(int member, long fence, int ofRound) {
+        boolean counts = ofRound == round && (phase == Phase.PROPOSED || fences.covers(fence));
         boolean isDoubted = phase == Phase.PROPOSED && fences.doubts(fence);
         if (isDoubted) {
             round++;
             holders.clear();
         }
-        boolean counts = isDoubted || (ofRound == round && (phase == Phase.PROPOSED || fences.covers(fence)));
         holders.set(member, counts);
         return counts && !isDoubted;
     }

@@ -132,7 +132,7 @@ public final class BatchSender {
                 BatchFlight flight = flights.get(id);
                 if (flight != null) {
                     flight.asked.clear(flight.home());
-                    held(flight, flight.home(), work.fence(), flight.round, nowNanos);
+                    held(flight, flight.home(), work.fence(), 0, nowNanos);
                 }
             }
         });
@@ -194,6 +194,9 @@ public final class BatchSender {
             its.isSyncing &= !syncs;
             if (outcome instanceof Outcome.Done<BatchCall.Ack>(BatchCall.Ack ack)) {
                 ack.applied().forEach(id -> applied(id, member, thenNanos));
+                if (syncs) {
+                    call.committed().forEach(id -> synced(id, member));
+                }
             } else if (flight != null) {
                 its.stable.addAll(call.stable());
             }
@@ -261,6 +264,14 @@ public final class BatchSender {
                 flights.remove(id);
                 enter(flight, Phase.STABLE, nowNanos);
             }
+        }
+    }
+
+    /** A replica that has synced without applying a batch has lost it, so it is not merely slow. */
+    private void synced(BatchId id, int member) {
+        BatchFlight flight = flights.get(id);
+        if (flight != null && !flight.applied.get(member)) {
+            flight.holders.clear(member);
         }
     }
 

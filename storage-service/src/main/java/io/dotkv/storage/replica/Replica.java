@@ -7,6 +7,7 @@ import io.dotkv.kernel.Retirements;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.storage.api.Confirmation;
+import io.dotkv.storage.api.HomeEpoch;
 import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.RowListener;
 import io.dotkv.storage.api.engine.Engine;
@@ -281,7 +282,9 @@ public final class Replica {
 
     /** Whether no other home has run commands since the last recovery of this one, with this number. Any thread. */
     public boolean hasRecovered(int own, Clock clock) {
-        return epochs.gateFor(homeTerm.epoch(), own, clock) != EpochAcceptor.Gate.CLOSED;
+        // An inherited epoch is not enough: a home that was cut off inherits its own when it is elected again.
+        HomeEpoch epoch = homeTerm.epoch();
+        return epoch.equals(epochs.promised()) && epochs.gateFor(epoch, own, clock) != EpochAcceptor.Gate.CLOSED;
     }
 
     /** The first version of the agreed state in which this process is known to have had the replica. Any thread. */
