@@ -31,6 +31,11 @@ public final class Marks {
         return LeafKind.of(leaf) == LeafKind.EXPIRY_MARK;
     }
 
+    /** Whether a leaf is an expiry mark that sets no expiry, and only tells that its write has removed expired leaves. */
+    public static boolean isEnd(Leaf leaf) {
+        return leaf.role().isOwn() && isExpiry(leaf);
+    }
+
     public static boolean isRemoval(Leaf leaf) {
         return LeafKind.of(leaf) == LeafKind.REMOVAL_MARK;
     }

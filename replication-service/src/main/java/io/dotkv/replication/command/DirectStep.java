@@ -160,8 +160,10 @@ final class DirectStep extends Timers.Alarm {
         List<Result<Executed>> results = new ArrayList<>(executions.size());
         for (Execution execution : executions) {
             int at = results.size();
-            if (execution.delta() != null) {
-                Objects.requireNonNull(operation.staged())
+            StagedWrites staged = operation.staged();
+            // A single read has a delta if its batch has removed expired values.
+            if (execution.delta() != null && staged != null) {
+                staged
                         .add(new StagedWrites.Write(
                                 (Command) operation.requests().get(at), own.node(), execution));
             }

@@ -37,6 +37,9 @@ public record CollectionPorts(RowWriter rows, ElementIndexes indexes, HistoryWri
         /** Whether a node is a peer in another region. */
         boolean isFar(int node);
 
+        /** Whether the partition has replicas in another region. */
+        boolean hasFar();
+
         /** The longest time for which a peer in another region has not reported its clock; 0 without regions. */
         long farSilenceMillis();
 

@@ -74,6 +74,7 @@ public final class CommandRunner {
      * @param wallMillis the present time, which is later than {@code nowMillis} for the commands of a script or a
      *     transaction
      * @param mayAdd false if the storage is full
+     * @param homes null if {@link EarlyExpiries} stay
      */
     public record Attempt(
             CommandId id,
@@ -82,7 +83,12 @@ public final class CommandRunner {
             Supplier<HybridTime> time,
             long nowMillis,
             long wallMillis,
-            boolean mayAdd) {
+            boolean mayAdd,
+            EarlyExpiries.@Nullable OtherHomes homes) {
+
+        public Attempt(CommandId id, Requests.Execute.Mode mode, Actor own, Supplier<HybridTime> time, long nowMillis, long wallMillis, boolean mayAdd) {
+            this(id, mode, own, time, nowMillis, wallMillis, mayAdd, null);
+        }
 
         /** Whether a former home may have run the command, although a quorum knows nothing of that. */
         private boolean isRepeatedByHome() {
@@ -90,7 +96,7 @@ public final class CommandRunner {
         }
 
         private Attempt atPresent() {
-            return new Attempt(id, mode, own, time, wallMillis, wallMillis, mayAdd);
+            return new Attempt(id, mode, own, time, wallMillis, wallMillis, mayAdd, homes);
         }
     }
 
@@ -166,6 +172,7 @@ public final class CommandRunner {
         boolean isPending = !popRow.leaves().isEmpty();
         try {
             Reply reply;
+            EarlyExpiries early;
             try (state) {
                 reply = replyOf(
                         isPending
@@ -174,8 +181,14 @@ public final class CommandRunner {
                                 : command,
                         new Slot(
                                 state, edit, attempt.nowMillis, attempt.id, maxValueBytes, Slot.writerOf(attempt.own)));
+                early = attempt.homes == null ? EarlyExpiries.NONE : EarlyExpiries.of(state, edit, attempt.homes, ports.peers());
             }
-            if (command.verb().equals(Verbs.VERSION) && reply instanceof Reply.Bulk(Bytes version)) {
+            boolean changesNothing = reply instanceof Reply.Failed || edit.isEmpty();
+            Delta removal = changesNothing && !isPending && !early.areNone()
+                    ? new Change(command, state, new Edit(), attempt).stageRemoval(early)
+                    : null;
+            if (command.verb().equals(Verbs.VERSION) && reply instanceof Reply.Bulk(Bytes seen)) {
+                Bytes version = removal == null ? seen : versionOf(key, attempt);
                 long stamp = ports.rows().staging().stamps().of(key, attempt.id.high());
                 reply = Reply.of(version.concat(Bytes.wrap(Longs.toByteArray(stamp))));
             }
@@ -187,7 +200,9 @@ public final class CommandRunner {
                         .stageSmallDelete(requestId);
                 return Execution.staged(reply, Executed.Effect.NONE, delta, requestId);
             }
-            if (reply instanceof Reply.Failed || edit.isEmpty()) {
+            if (removal != null) {
+                return Execution.staged(reply, Executed.Effect.NONE, removal, "");
+            } else if (changesNothing) {
                 return attempt.isRepeatedByHome()
                                 && !attempt.mode.isUndoable()
                                 && setsString(command)
@@ -197,13 +212,19 @@ public final class CommandRunner {
             }
             return renewsTooLate(edit, state, attempt)
                     ? stage(command, attempt.atPresent())
-                    : new Change(command, state, edit, attempt).stage(reply, popRow);
+                    : new Change(command, state, edit, attempt).stage(reply, popRow, early);
         } catch (CommandException e) {
             return Execution.unchanged(e.reply());
         } catch (LargeCollection.StaleIndexException e) {
             e.index.recount();
             ports.indexes().touched(e.index);
             throw beingCounted();
+        }
+    }
+
+    private Bytes versionOf(Key key, Attempt attempt) {
+        try (StoredKey state = open(key, attempt)) {
+            return state.version();
         }
     }
 
@@ -377,7 +398,7 @@ public final class CommandRunner {
             this.requestId = requestIdOf(command, attempt);
         }
 
-        Execution stage(Reply reply, Row popRow) {
+        Execution stage(Reply reply, Row popRow, EarlyExpiries early) {
             boolean adds = edit.kind() == Kind.STRING
                     || edit.elements().sequencedValues().stream()
                             .anyMatch(each -> !(each instanceof Edit.Remove || each instanceof Edit.Expire));
@@ -390,12 +411,24 @@ public final class CommandRunner {
             }
             EditPlanner.check(key, edit);
             boolean existed = !adds && state.kind() != null;
-            Delta delta = planned(reply, popRow);
+            Delta delta = planned(reply, popRow, early);
             if (delta == null) {
                 return Execution.unchanged(reply);
             }
             return Execution.staged(
                     reply, existed && isGone() ? Executed.Effect.DELETED : Executed.Effect.CHANGED, delta, requestId);
+        }
+
+        /** Stages only the removal of what has expired. It has no write id, since the command itself changes nothing. */
+        Delta stageRemoval(EarlyExpiries early) {
+            KeyWrite write = writeOf(key, state.row());
+            write.recordAsExpiry();
+            early.plan(write, edit, state);
+            write.inline().as(ExpiryRole.KEEPS);
+            if (early.ofKey()) {
+                write.deleteEnded(state.kind() == null);
+            }
+            return write.stage("");
         }
 
         private boolean isGone() {
@@ -459,7 +492,7 @@ public final class CommandRunner {
                     before);
         }
 
-        private @Nullable Delta planned(Reply reply, Row popRow) {
+        private @Nullable Delta planned(Reply reply, Row popRow, EarlyExpiries early) {
             StringPlanner strings = new StringPlanner(
                     state, edit, maxValueBytes, ports.history().keeps(key), attempt.mode.mayBeRetry());
             strings.preferWholeValue();
@@ -470,6 +503,9 @@ public final class CommandRunner {
                 write.pendingPop(popKey, popRow).remove(_ -> true);
             } else if (edit.onlyClears() && !LargeCollections.hasHead(state.row())) {
                 return write.stageSmallDelete(requestId);
+            }
+            if (!edit.clears()) {
+                early.plan(write, edit, state);
             }
             if (edit.kind() == Kind.LIST) {
                 fresh.writeBegins(ports.rows().lastIssued(attempt.own));

@@ -135,6 +135,11 @@ final class ElementIndex {
         return header.entries;
     }
 
+    /** Whether some fields have an expiry. */
+    boolean hasExpiring() {
+        return header.expiring > 0;
+    }
+
     boolean isCounted() {
         return header.countedUpTo == null;
     }

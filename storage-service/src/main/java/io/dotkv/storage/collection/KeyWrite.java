@@ -90,6 +90,7 @@ final class KeyWrite {
     private final LinkedHashMap<Key, Part> elements = new LinkedHashMap<>();
     private Function<Key, @Nullable Row> known = _ -> null;
     private boolean replacesAll;
+    private boolean isExpiry;
 
     /** The expired leaves and outdated expiry marks that {@link #deleteEnded} has found. The write removes them too. */
     private DotSet ended = DotSet.EMPTY;
@@ -206,6 +207,11 @@ final class KeyWrite {
             touch(kind).moved =
                     LargeCollections.seenBy(heads).intersect(ports.rows().clock());
         }
+    }
+
+    /** Makes the history of the key show this write as an expiry. */
+    void recordAsExpiry() {
+        isExpiry = true;
     }
 
     /** The first dot that this write will take. */
@@ -482,7 +488,7 @@ final class KeyWrite {
     }
 
     private Delta join(Part part, Delta write, @Nullable WriteId name) {
-        Delta delta = ports.history().record(write, part.before, writer.time.millis(), false);
+        Delta delta = ports.history().record(write, part.before, writer.time.millis(), isExpiry);
         ports.rows().join(delta, part.before, name);
         return delta;
     }

@@ -1,5 +1,7 @@
 package io.dotkv.storage.collection;
 
+import java.util.function.LongSupplier;
+import java.util.LinkedHashMap;
 import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.Iterators;
 import io.dotkv.kernel.Bytes;
@@ -16,10 +18,8 @@ import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.store.NotServedException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -43,7 +43,7 @@ final class LargeCollection implements AutoCloseable {
     private final Kind kind;
     private final long nowMillis;
     private final List<Overlay.Walk> walks = new ArrayList<>(0);
-    private final Map<Key, Row> known = new HashMap<>();
+    private final LinkedHashMap<Key, Row> known = new LinkedHashMap<>();
     private long knownBytes;
     private @Nullable Boolean isEmpty;
 
@@ -73,6 +73,32 @@ final class LargeCollection implements AutoCloseable {
             isEmpty = index.isEmptyAt(nowMillis);
         }
         return isEmpty;
+    }
+
+    /**
+     * The fields that have expired after a time: those that the command has read by name, and up to {@code limit}
+     * others. Each row has only its undeleted leaves.
+     */
+    List<Row> expiredSince(LongSupplier since, int limit) {
+        long sinceMillis = index.hasExpiring() ? since.getAsLong() : Long.MAX_VALUE;
+        if (sinceMillis >= nowMillis) {
+            return List.of();
+        }
+        LinkedHashMap<Key, Row> rows = new LinkedHashMap<>(known);
+        Range between = new Range(FieldExpiry.boundAt(sinceMillis), FieldExpiry.boundAt(nowMillis));
+        try (Overlay.Walk walk = index.walkOrder(between, false)) {
+            long bytes = 0;
+            for (int left = limit; left > 0 && bytes < KNOWN_BYTES && walk.hasNext(); left--) {
+                bytes += rows.computeIfAbsent(index.rowKey(walk.next().value()), ports::row).weightBytes();
+            }
+        }
+        return rows.sequencedValues().stream()
+                .map(row -> new Row(index.undeleted(row), row.context()))
+                .filter(row -> {
+                    long millis = FieldExpiry.millisOf(kind, row.leaves());
+                    return millis > sinceMillis && millis <= nowMillis;
+                })
+                .toList();
     }
 
     /** The live leaves in the row of an element. */

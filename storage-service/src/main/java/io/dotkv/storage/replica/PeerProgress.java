@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 public final class PeerProgress implements CollectionPorts.Peers {
+    private static final long MILLI_NANOS = 1_000_000L;
     private static final long SAMPLE_NANOS = 1_000_000_000L;
 
     /** An event that a peer lacks counts as missing, and no longer as in transit, once it has been here this long. */
@@ -72,6 +73,9 @@ public final class PeerProgress implements CollectionPorts.Peers {
     private static final class Peer {
         private PartitionClock reported;
         private long reportedNanos;
+
+        /** The peer's last reported wall time, minus the own monotonic time at the arrival of that report. */
+        private OptionalLong offsetMillis = OptionalLong.empty();
 
         /** The peer's wall time up to which the own replica has all events of the peer. */
         private long wallMillis;
@@ -134,7 +138,7 @@ public final class PeerProgress implements CollectionPorts.Peers {
                 .orElse(0);
     }
 
-    /** Whether the partition has replicas in another region. */
+    @Override
     public synchronized boolean hasFar() {
         return regional.isPresent() && !regional.get().far().isEmpty();
     }
@@ -192,10 +196,30 @@ public final class PeerProgress implements CollectionPorts.Peers {
      */
     public synchronized void reportedTime(int node, long wallMillis) {
         Peer peer = peers.get(node);
+        if (peer != null && wallMillis != 0) {
+            peer.offsetMillis = OptionalLong.of(wallMillis - Math.ceilDiv(peer.reportedNanos, MILLI_NANOS));
+        }
         if (peer != null && peer.reported.votesLocally() && peer.pending == null) {
             peer.pending = new Moment(wallMillis, peer.reported.clock());
             hasReport = true;
         }
+    }
+
+    /**
+     * A wall time that the clocks of the peers in the own region have reached, unless one was set back after its last
+     * report. It is 0 while a first report is expected. A peer that stays away from the start is left out.
+     */
+    public synchronized long reachedMillis(long nowNanos) {
+        long reached = Long.MAX_VALUE;
+        for (int node : near()) {
+            Peer peer = peers.get(node);
+            if (peer != null && peer.offsetMillis.isPresent()) {
+                reached = Math.min(reached, peer.offsetMillis.getAsLong() + Math.floorDiv(nowNanos, MILLI_NANOS));
+            } else if (isAtWork(node)) {
+                return 0;
+            }
+        }
+        return Math.max(0, reached);
     }
 
     /** Whether a peer has reported anything since this was last asked. */

@@ -1,5 +1,6 @@
 package io.dotkv.storage.replica;
 
+import io.dotkv.storage.collection.EarlyExpiries;
 import io.dotkv.storage.api.WriteId;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
@@ -40,6 +41,9 @@ final class CommandedReplicas {
 
     final List<Host> hosts = new ArrayList<>();
     long wallMillis = 1_000_000;
+
+    /** By how much a replica that runs a command takes its clock to be ahead of the others. */
+    long aheadMillis;
 
     private Requests.Execute.Mode usualMode = ANYWAY;
     private final RandomSource random;
@@ -103,7 +107,8 @@ final class CommandedReplicas {
                                 () -> HybridTime.ofMillis(wallMillis + random.nextInt(50)),
                                 wallMillis,
                                 wallMillis,
-                                true));
+                                true,
+                                aheadMillis == 0 ? null : new EarlyExpiries.OtherHomes(() -> wallMillis - aheadMillis, true)));
         if (execution.delta() != null) {
             host.write();
             changes.add(execution);

@@ -113,6 +113,29 @@ class ExpiryNoticesTest {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "set v px 500; 600; get; get, KEY",
+        "set v px 500; 600; look; get, KEY",
+        "set v px 500; 600; get; set w px 500; del, KEY",
+        "sadd MANY; pexpire 500; 600; scard, KEY",
+        "hset a 1; hsetex px 500 fields 2 b 1 c 1; 600; hlen, FIELDS",
+        "hset a 1; hsetex px 500 fields 2 b 1 c 1; 600; hset d 1, FIELDS"
+    })
+    void anExpiryThatACommandHasRemovedIsToldOnce(String steps, String expected) {
+        replicas.aheadMillis = 5_000;
+        onlyWhatHasExpiredIsTold(steps, expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"hlen", "look; hlen"})
+    void aHashWhoseLastFieldsACommandHasRemovedIsToldOnce(String steps) {
+        replicas.aheadMillis = 5_000;
+        run("hsetex px 500 fields 2 b 1 c 1; 600; " + steps + "; look");
+
+        assertThat(heard.getFirst().expiries).containsExactly("FIELDS", "EMPTIED_HASH");
+    }
+
+    @ParameterizedTest
     @CsvSource({"600, KEY", "5000, ''"})
     void aWriteThatArrivesAfterItsExpiryIsToldUnlessItIsOld(long lateMillis, String expected) {
         run("0");

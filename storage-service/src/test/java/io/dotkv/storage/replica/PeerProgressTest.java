@@ -41,6 +41,18 @@ class PeerProgressTest {
     }
 
     @Test
+    void theSlowestClockOfAllPeersTellsWhatTheyHaveReached() {
+        peers.others(List.of(2, 3));
+        peers.reported(2, clock(1), SECOND);
+        peers.reportedTime(2, 50_000);
+        assertThat(peers.reachedMillis(2 * SECOND)).isZero();
+
+        peers.reported(3, clock(1), 2 * SECOND);
+        peers.reportedTime(3, 90_000);
+        assertThat(peers.reachedMillis(4 * SECOND)).isEqualTo(53_000);
+    }
+
+    @Test
     void withRegionsATimeMustHavePassedForAMajorityOfEach() {
         inRegions();
         for (int node : List.of(2, 3, 4)) {

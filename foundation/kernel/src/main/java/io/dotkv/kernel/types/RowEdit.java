@@ -175,6 +175,14 @@ public final class RowEdit {
         });
     }
 
+    /** Adds a mark which says that this write removes leaves because they have expired by this time. */
+    public void endMark(long wallMillis) {
+        add(wallMillis, draft -> {
+            draft.role(ExpiryRole.OWN);
+            draft.write(Marks.EXPIRY, Bytes.EMPTY, ExactContext.shown(_ -> false));
+        });
+    }
+
     /** Whether a renewal changes a live leaf. Heads are written again instead. */
     public static boolean isRenewedBy(Leaf leaf, long expiresMillis) {
         return leaf.expiresMillis() != expiresMillis

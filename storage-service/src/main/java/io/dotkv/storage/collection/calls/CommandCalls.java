@@ -1,5 +1,6 @@
 package io.dotkv.storage.collection.calls;
 
+import io.dotkv.storage.collection.EarlyExpiries;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.KeyRequest;
@@ -310,8 +311,10 @@ public final class CommandCalls {
             if (row == null) {
                 return NOT_IN_MEMORY;
             }
+            long nowMillis = CommandSteps.instantOf(request, found.shard().clock().wallMillis(), 0);
             return row.leaves().size() > CommandRunner.SMALL_LEAVES
                             || LargeCollections.hasHead(row)
+|| (request.mode().isBatched() && EarlyExpiries.areIn(row, nowMillis, () -> CommandSteps.reachedMillis(found)))
                             || found.replica().knowsNothing()
                             || found.replica().retries().wasRetried(key)
                             || holders.blocker(holds, key, Holders.Access.QUICK_READ) != null
@@ -323,8 +326,7 @@ public final class CommandCalls {
                                     command,
                                     row,
                                     id,
-                                    CommandSteps.instantOf(
-                                            request, found.shard().clock().wallMillis(), 0));
+                                    nowMillis);
         } catch (DamagedRowException | EngineException e) {
             return null;
         }

@@ -1,5 +1,7 @@
 package io.dotkv.storage.collection.calls;
 
+import io.dotkv.commands.verbs.Verbs;
+import io.dotkv.storage.collection.EarlyExpiries;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Executed;
@@ -45,6 +47,9 @@ final class CommandSteps {
     private @Nullable TentativeBatch batch;
     private boolean hasJoined;
 
+    /** Whether the present command is a read that has to remove {@link EarlyExpiries}. */
+    private boolean removesExpired;
+
     CommandSteps(StorageState.Found first, Requests.Execute request, CommandTask.Shared shared, boolean mayAdd) {
         this.request = request;
         this.shared = shared;
@@ -75,7 +80,7 @@ final class CommandSteps {
     @Nullable
     Execution run(int index, StorageState.Found found, Actor own) {
         return switch (request.requests().get(index)) {
-            case Command command -> onKey(command, request.id().plus(index), found, own);
+            case Command command -> asReadOrWrite(command, request.id().plus(index), found, own);
             case LatchRequest latch -> onLatch(latch, found);
         };
     }
@@ -86,7 +91,31 @@ final class CommandSteps {
     }
 
     private boolean isUndoable(Command command) {
-        return request.mode().isUndoable() && command.verb().writes();
+        return request.mode().isUndoable() && writes(command);
+    }
+
+    private boolean writes(Command command) {
+        return command.writes() || removesExpired;
+    }
+
+    /** The command as the holders of its key must see it. */
+    private Command accessOf(Command command) {
+        return removesExpired ? Command.of(Verbs.DEL, command.key()) : command;
+    }
+
+    private @Nullable Execution asReadOrWrite(Command command, CommandId id, StorageState.Found found, Actor own) {
+        try {
+            removesExpired = false;
+            return onKey(command, id, found, own);
+        } catch (EarlyExpiries.MustWriteException e) {
+            removesExpired = true;
+            return onKey(command, id, found, own);
+        }
+    }
+
+    /** A wall time that the other possible homes of a replica's partition have reached. */
+    static long reachedMillis(StorageState.Found found) {
+        return found.replica().maintenance().peers().reachedMillis(found.shard().clock().monotonicNanos());
     }
 
     /**
@@ -124,7 +153,7 @@ final class CommandSteps {
         if (batch != null) {
             return inBatch(batch, command, id, found, nowNanos);
         }
-        blocker = holders.enter(holds, command, request.holder(), isUndoable(command), nowNanos);
+        blocker = holders.enter(holds, accessOf(command), request.holder(), isUndoable(command), nowNanos);
         if (blocker != null) {
             return repeatedPastHolder(id, command, replica);
         }
@@ -181,10 +210,10 @@ final class CommandSteps {
         Key key = command.key();
         blocker = request.mode().mayBeRetry() && open.hasAttemptOf(id.toString())
                 ? open.program()
-                : shared.programs().holders().enter(holds, command, request.holder(), open.program(), nowNanos);
+                : shared.programs().holders().enter(holds, accessOf(command), request.holder(), open.program(), nowNanos);
         if (blocker != null) {
             return null;
-        } else if (command.writes() && !open.mayWriteAt(replica)) {
+        } else if (writes(command) && !open.mayWriteAt(replica)) {
             throw new NotServedException(
                     Refusal.Reason.STALE_PLACEMENT, "the replicas have yet to decide on earlier commands");
         }
@@ -254,7 +283,10 @@ final class CommandSteps {
                 timeOf(shard, wallMillis),
                 instantOf(request, wallMillis, TimeUnit.NANOSECONDS.toMillis(heldNanos)),
                 wallMillis,
-                mayAdd && shared.caches().admits(command.key()));
+                mayAdd && shared.caches().admits(command.key()),
+                request.mode().has(Requests.Execute.Option.BATCHED)
+                        ? new EarlyExpiries.OtherHomes(() -> reachedMillis(found), writes(command))
+                        : null);
         Command prepared = replica.holds().claims().prepare(command);
         Execution execution = batch != null || isUndoable(command)
                 ? runUndoably(found, prepared, attempt)
@@ -348,7 +380,7 @@ final class CommandSteps {
             Execution execution = runner.run(command, attempt);
             shared.caches().ran(command, attempt.id(), execution);
             return Caches.asksForUse(command) && !(execution.reply() instanceof Reply.Nil)
-                    ? Execution.unchanged(shared.caches().useOf(command, runner.row(command.key())))
+                    ? execution.replying(shared.caches().useOf(command, runner.row(command.key())))
                     : execution;
         } catch (NotServedException e) {
             if (e.refusalCause() != Refusal.Cause.STORAGE_FULL) {
