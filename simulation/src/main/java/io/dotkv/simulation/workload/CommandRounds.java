@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 final class CommandRounds {
 
     private static final int SWEEP_SECONDS = 90;
+    private static final int UNDO_SECONDS = 15;
     private static final int CROSSING_SECONDS = 3;
     private static final long RECONNECT_NANOS = 1_000 * ClientPorts.MILLI;
 
@@ -52,6 +53,17 @@ final class CommandRounds {
     /** The same sessions, of which only those of one node are called. */
     CommandRounds at(SimulatedNode node) {
         return new CommandRounds(ports.at(node), sessions);
+    }
+
+    /** See {@link RedisSessions#sweepPops}. */
+    void sweepPops() {
+        sessions.sweepPops();
+    }
+
+    /** Waits for the time within which the elements of a failed node's pops return. */
+    CompletableFuture<?> awaitUndonePops() {
+        long endNanos = ports.nowNanos() + UNDO_SECONDS * 1_000 * ClientPorts.MILLI;
+        return repeat(1_000, next -> next.accept(ports.nowNanos() < endNanos));
     }
 
     /** Former members start and stop again for ever, which is a fault for the transactions that they run. */

@@ -55,6 +55,7 @@ public final class JobClients implements CheckedClients {
 
     @Override
     public void begin() {
+        rounds.sweepPops();
         int thinkMillis = 100 << ports.random().nextInt(4);
         for (int client = 0; client < CLIENTS_OF_QUEUE; client++) {
             available.forEach(queue -> clients.add(rounds.work(queue, thinkMillis, () -> !isOver)));
@@ -76,6 +77,7 @@ public final class JobClients implements CheckedClients {
         CommandRounds near = rounds.inOneRegion();
         CommandHistory calm = queue(0, "{calm}", true, 2);
         return CommandRounds.all(clients.stream())
+                .thenCompose(_ -> rounds.awaitUndonePops())
                 .thenCompose(_ -> CommandRounds.all(available.stream()
                         .map(queue -> rounds.check(
                                 queue, "JobsSurvive", "Database 0 loses no acknowledged job, and invents none."))))

@@ -1,5 +1,7 @@
 package io.dotkv.simulation.workload;
 
+import io.dotkv.kernel.Feature;
+import io.dotkv.redis.blocking.PendingPops;
 import io.dotkv.bus.PeerBookmarks;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.NodeId;
@@ -50,11 +52,19 @@ final class RedisSessions {
 
     private Predicate<NodeId> isUsed = _ -> true;
     private long lackedHomeNanos = -1;
+    private boolean sweepsPops;
 
     private record Port(NodeProcess process, Sessions sessions, ProgramHost host) {}
 
     RedisSessions(ClientPorts ports) {
         this.ports = ports;
+    }
+
+    /** Lets all nodes undo the blocking pops of failed ones, even without clients. Call it before the first pipeline. */
+    void sweepPops() {
+        sweepsPops = true;
+        ports.nodes().stream().filter(node -> node.isUp() && node.isMember()).forEach(this::portOf);
+        ports.client().in(1_000 * ClientPorts.MILLI, this::sweepPops);
     }
 
     /** From now on, all nodes but these refuse the pipelines that they get. */
@@ -133,11 +143,20 @@ final class RedisSessions {
                     new DatabaseSettings(ports.place().levelAt(node), OPERATION_NANOS, 1 << 20, Long.MAX_VALUE),
                     Databases.Listeners.of(lines)));
             sessions.databases().home(node.replication().home());
+            LocalReplication replication = node.replication();
+            PendingPops pops = new PendingPops(
+                    replication,
+                    sessions.databases(),
+                    new PendingPops.Members(node.id(), replication::view, () -> replication.supports(Feature.BATCHES)),
+                    node.endpoint().scheduler(),
+                    ports.random());
+            if (sweepsPops) {
+                pops.start();
+            }
             DataCommands.addTo(
-                    sessions, lines, PeerBookmarks.NONE, ports.world().profile()::replicas);
+                    sessions, lines, pops, null, PeerBookmarks.NONE, ports.world().profile()::replicas);
             JobScripts.addTo(sessions.commands());
             TrimScript.addTo(sessions.commands());
-            LocalReplication replication = node.replication();
             ForwardingPorts forwarding = new ForwardingPorts(
                     node.id(),
                     replication.home(),

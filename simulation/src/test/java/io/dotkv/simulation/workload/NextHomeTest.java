@@ -1,0 +1,143 @@
+package io.dotkv.simulation.workload;
+
+import static io.dotkv.simulation.SimulatedCluster.MILLI;
+import static io.dotkv.simulation.SimulatedCluster.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dotkv.kernel.collections.PopRow;
+import io.dotkv.simulation.SimulatedCluster;
+import io.dotkv.simulation.redis.Pipeline;
+import io.dotkv.simulation.redis.PipelineAnswer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What has expired or was popped at one home does not come back at another. The first home of three is n1. */
+@Tag("simulation")
+@SuppressWarnings("NullAway.Init") // Each test starts its own cluster.
+class NextHomeTest {
+    private static final List<String> JOBS = IntStream.range(0, 150).mapToObj(Integer::toString).toList();
+
+    @AutoClose
+    private SimulatedCluster c;
+
+    private RedisSessions sessions;
+    private final List<String> taken = new ArrayList<>();
+
+    @ParameterizedTest
+    @ValueSource(strings = {"n1", "n2"})
+    void whatAHomeWithAFastClockHasShownAsExpiredStaysSo(String node) {
+        start(SimulatedCluster.of(3), "n3");
+        run(node, "SET a 1 EX 100;SET b 1 EX 100;SET unseen 1 EX 100;HSETEX h EX 100 FIELDS 1 f 1");
+        run(node, "RPUSH q " + String.join(" ", JOBS) + ";EXPIRE q 100");
+        c.node("n1").machine().clock().jump(200_000);
+
+        assertThat(run(node, "GET a")).isEqualTo(PipelineAnswer.NIL);
+        assertThat(run(node, "MULTI;UNWATCH;HLEN h;EXISTS b;EXEC")).isEqualTo("0");
+        assertThat(run(node, "LLEN q")).isEqualTo("0");
+        c.node("n1").kill();
+        c.pass(3 * SECOND);
+
+        assertThat(run("n2", "EXISTS a b h q")).isEqualTo("0");
+        assertThat(run("n2", "DEL unseen")).isEqualTo("1");
+        c.node("n1").machine().clock().jump(-200_000);
+    }
+
+    @Test
+    void withClocksThatAgreeAReadOfAnExpiredKeyWritesNothing() {
+        start(SimulatedCluster.of(3), "n3");
+        run("n1", "SET a 1 PX 100");
+        c.pass(200 * MILLI);
+
+        assertThat(run("n1", "GET a")).isEqualTo(PipelineAnswer.NIL);
+
+        assertThat(c.node("n1").row("a").shown().leaves()).hasSize(1);
+    }
+
+    @Test
+    void aReadKeepsTheRenewalOfAnotherRegion() {
+        start(SimulatedCluster.ofRegions("eu=3,us=1"), "eu1");
+        run("eu1", "SET a 1 EX 5");
+        c.pass(2 * SECOND);
+        c.cut("us1", "eu1", "eu2", "eu3");
+        assertThat(run("us1", "PERSIST a")).isEqualTo("1");
+        c.nodes().forEach(node -> node.machine().clock().jump(5_000));
+
+        assertThat(run("eu1", "GET a")).isEqualTo(PipelineAnswer.NIL);
+
+        c.heal();
+        c.settle();
+        assertThat(run("eu1", "GET a")).isEqualTo("1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {10, 33, 70})
+    void workersAtASurvivingNodeGetEachJobOnceAndNoError(int jobsBeforeKill) {
+        start(SimulatedCluster.of(3), "n3");
+        CompletableFuture<?> workers = startWorkers("n2");
+        c.passUntil(() -> taken.size() >= jobsBeforeKill);
+        assertThat(taken).hasSizeLessThan(JOBS.size());
+
+        c.node("n1").kill();
+
+        c.await(workers);
+        c.pass(20 * SECOND);
+        assertThat(taken).containsExactlyInAnyOrderElementsOf(JOBS);
+        assertThat(run("n2", "LLEN q")).isEqualTo("0");
+    }
+
+    @Test
+    void aCutBetweenRegionsReturnsNoJob() {
+        start(SimulatedCluster.ofRegions("eu=3,us=1"), "eu1");
+        CompletableFuture<?> workers = startWorkers("eu2");
+        c.passUntil(() -> !c.node("us1").rows(PopRow.PREFIX).isEmpty());
+
+        c.cut("us1", "eu1", "eu2", "eu3");
+
+        c.await(workers);
+        c.pass(70 * SECOND);
+        c.heal();
+        c.settle();
+        assertThat(run("eu1", "LLEN q")).isEqualTo("0");
+    }
+
+    private void start(SimulatedCluster cluster, String survivor) {
+        c = cluster;
+        c.commanded("a", "b", "h", "q", "unseen");
+        sessions = new RedisSessions(c.clientAt(survivor));
+        sessions.sweepPops();
+        c.pass(15 * SECOND);
+    }
+
+    private CompletableFuture<?> startWorkers(String node) {
+        run(node, "LPUSH q " + String.join(" ", JOBS));
+        return CommandRounds.all(IntStream.range(0, 4).mapToObj(_ -> work(node)));
+    }
+
+    private CompletableFuture<?> work(String node) {
+        return send(node, "BRPOP q 1").thenCompose(job -> {
+            if (job.equals(PipelineAnswer.NIL)) {
+                return CompletableFuture.completedFuture(true);
+            }
+            taken.add(job);
+            return work(node).thenApply(_ -> true);
+        });
+    }
+
+    private String run(String node, String lines) {
+        return c.await(send(node, lines));
+    }
+
+    /** Gives the last word of the replies, or else all that the client knows. */
+    private CompletableFuture<String> send(String node, String lines) {
+        CompletableFuture<PipelineAnswer> answer = new CompletableFuture<>();
+        sessions.send(c.clientAt(node), new Pipeline(0, List.of(lines.split(";", -1)), _ -> {}), answer::complete);
+        return answer.thenApply(all -> all.isDone() && !all.words().isEmpty() ? all.words().getLast() : all.toString());
+    }
+}
