@@ -1,5 +1,6 @@
 package io.dotkv.redis.blocking;
 
+import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Key;
@@ -72,9 +73,7 @@ final class Waiter {
 
     /** @param timeoutNanos 0 for none */
     CompletionStage<Reply> start(long timeoutNanos) {
-        last = run(
-                        pop.scopeOf(pop.sources()),
-                        keyspace -> pop.offerFromFirst(session, keyspace, delivery))
+        last = (pop instanceof EndPop ? offerInWindow() : offerFromFirst())
                 .thenCompose(reply -> {
                     if (!(reply instanceof Reply.Nil) || session.isClosed()) {
                         return deliver(reply);
@@ -83,6 +82,18 @@ final class Waiter {
                     return CompletableFuture.completedFuture(null);
                 });
         return answer;
+    }
+
+    private CompletionStage<Reply> offerInWindow() {
+        Key first = DatabaseKeys.stored(database, pop.sources().getFirst());
+        return session.caller()
+                .onScheduler(lines.windows().enter(first))
+                .thenCompose(_ -> session.caller().guard(this::offerFromFirst))
+                .whenComplete((reply, _) -> lines.windows().leave(first, reply));
+    }
+
+    private CompletionStage<Reply> offerFromFirst() {
+        return run(pop.scopeOf(pop.sources()), keyspace -> pop.offerFromFirst(session, keyspace, delivery));
     }
 
     private void block(long timeoutNanos) {

@@ -37,12 +37,17 @@ public final class WaitingLines implements Databases.Arrivals {
     private final ConcurrentHashMap<Awaited, Line> lines = new ConcurrentHashMap<>();
 
     private final Map<Waiter, CompletableFuture<?>> removals = new ConcurrentHashMap<>();
+    private final PopWindows windows = new PopWindows();
     private int linesWithConsumers;
 
     private record Awaited(int database, Key key) {}
 
     public WaitingLines(WakeUps wakeUps) {
         this.wakeUps = wakeUps;
+    }
+
+    PopWindows windows() {
+        return windows;
     }
 
     /** Adds a waiter. A first round finds what has come since it has looked. */
