@@ -30,6 +30,15 @@ public record Topic(Space space, Bytes name) {
         return new Topic(Space.SHARD_OFFER, encoded);
     }
 
+    /** A channel of {@code SPUBLISH}, or of {@code PUBLISH}. */
+    public static Topic channel(boolean isSharded, Bytes name) {
+        return new Topic(isSharded ? Space.SHARD_CHANNEL : Space.CHANNEL, name);
+    }
+
+    public boolean isShardChannel() {
+        return space == Space.SHARD_CHANNEL;
+    }
+
     /** Whether the topic is a key, for which blocked clients wait. */
     boolean isKey() {
         return space == Space.ORDINARY_KEY || space == Space.STRICT_KEY;

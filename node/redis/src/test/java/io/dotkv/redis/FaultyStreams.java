@@ -1,5 +1,6 @@
 package io.dotkv.redis;
 
+import io.dotkv.replication.api.IssuedTicket;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.redis.forward.FromHome;
@@ -26,6 +27,7 @@ public final class FaultyStreams implements ProgramStreams, CommandHome {
     private Predicate<Object> isHeld = _ -> false;
     private @Nullable NodeId next;
     private int counted;
+    private boolean hasTickets = true;
 
     FaultyStreams(ProgramStreams lines, CommandHome home) {
         this.lines = lines;
@@ -51,6 +53,11 @@ public final class FaultyStreams implements ProgramStreams, CommandHome {
         isHeld = _ -> false;
         List.copyOf(held).forEach(Runnable::run);
         held.clear();
+    }
+
+    /** From now on, programs travel as at the level {@code ONE}, or beside a member of the last release. */
+    public void issueNoTickets() {
+        hasTickets = false;
     }
 
     public void breakAll() {
@@ -119,6 +126,11 @@ public final class FaultyStreams implements ProgramStreams, CommandHome {
     @Override
     public Optional<NodeId> hostOf(Consistency level, int database, List<Bytes> keys) {
         return current(level);
+    }
+
+    @Override
+    public Optional<IssuedTicket> ticketFor(Consistency level, int database, List<Bytes> keys) {
+        return hasTickets ? home.ticketFor(level, database, keys) : Optional.empty();
     }
 
     @Override

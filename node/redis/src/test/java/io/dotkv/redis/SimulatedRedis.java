@@ -103,6 +103,7 @@ public final class SimulatedRedis implements AutoCloseable {
     private int commits;
     private boolean areBusesStalled;
     private boolean losesNextCommit;
+    private int undoneCommit;
     private Predicate<Command> isLost = _ -> false;
     private Predicate<Command> isDelayed = _ -> false;
     private Duration delay = Duration.ZERO;
@@ -192,6 +193,11 @@ public final class SimulatedRedis implements AutoCloseable {
     /** From now on, a call with such a command has an unknown outcome. */
     public void loseCommands(Predicate<Command> chosen) {
         isLost = chosen;
+    }
+
+    /** After so many further commits of programs, one is undone as by a change of the home. */
+    public void undoCommitAfter(int others) {
+        undoneCommit = commits + others + 1;
     }
 
     /** The next commit of a program does not arrive, and has an unknown outcome. */
@@ -331,6 +337,10 @@ public final class SimulatedRedis implements AutoCloseable {
             public <R> CompletionStage<Result<R>> execute(RequestContext context, Operation<R> operation) {
                 operations[node]++;
                 commits += operation instanceof CommitCommands ? 1 : 0;
+                if (operation instanceof CommitCommands commit && commits == undoneCommit) {
+                    commit.epochs().broken();
+                    return Result.refused(new Failure(Failure.Reason.REFUSED_BY_REPLICAS, "It was undone."));
+                }
                 if (operation instanceof RunCommands run && hasCommand(run, isDelayed)) {
                     isDelayed = _ -> false;
                     return CompletableFuture.supplyAsync(() -> operation, task -> time.schedule(task, delay.toNanos()))

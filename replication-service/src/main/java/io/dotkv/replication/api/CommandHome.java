@@ -33,6 +33,9 @@ public interface CommandHome {
     /** The member that should run a script or transaction with these keys. Empty if none is better than this one. */
     Optional<NodeId> hostOf(Consistency level, int database, List<Bytes> keys);
 
+    /** A ticket for a program that is sent to its {@linkplain #hostOf host}. Empty if it cannot have a receipt. */
+    Optional<IssuedTicket> ticketFor(Consistency level, int database, List<Bytes> keys);
+
     /**
      * The hash slots of a database all of whose keys have this node as their home. While this is called at least once a
      * second, the node follows the homes of its partitions even without commands.

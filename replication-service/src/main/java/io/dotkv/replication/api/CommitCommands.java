@@ -1,6 +1,5 @@
 package io.dotkv.replication.api;
 
-import io.dotkv.storage.api.CallReceipt;
 import java.util.List;
 
 /**
@@ -10,7 +9,7 @@ import java.util.List;
  *
  * @param holder the number that identifies the program's latches, as in the {@link RunCommands} that staged the changes
  * @param epochs those in which the commands of the program have run
- * @param receipts those of the forwarded calls that have made the changes
+ * @param receipts those of the forwarded programs that have made the changes. Nothing is committed without them
  */
 public record CommitCommands(
         StagedWrites staged,
@@ -18,7 +17,7 @@ public record CommitCommands(
         long holder,
         long deadlineNanos,
         ProgramEpochs epochs,
-        List<CallReceipt> receipts)
+        List<ProgramTicket.Answered> receipts)
         implements Operation<Integer> {
 
     public CommitCommands(

@@ -1,5 +1,6 @@
 package io.dotkv.replication.command;
 
+import io.dotkv.replication.api.ProgramTicket;
 import com.google.common.collect.Lists;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeId;
@@ -110,10 +111,10 @@ final class BatchedCommit extends RunningCoordination<Runnable> {
         }
         CallTicket ticket =
                 program.targets().needsTicket(origin) ? homes.tickets().next(topology) : null;
-        List<CallReceipt> receipts = ticket == null
-                ? commit.receipts()
-                : Stream.concat(commit.receipts().stream(), Stream.of(CallReceipt.answered(ticket, Bytes.EMPTY)))
-                        .toList();
+        List<CallReceipt> receipts = Stream.concat(
+                        commit.receipts().stream().map(ProgramTicket.Answered::receipt),
+                        Stream.ofNullable(ticket).map(own -> CallReceipt.answered(own, Bytes.EMPTY)))
+                .toList();
         awaited.set(ticket);
         topology.replica(origin)
                 .callHome(

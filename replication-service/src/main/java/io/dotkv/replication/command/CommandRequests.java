@@ -1,5 +1,9 @@
 package io.dotkv.replication.command;
 
+import java.util.Optional;
+import io.dotkv.replication.api.ProgramTicket;
+import io.dotkv.replication.api.IssuedTicket;
+import io.dotkv.kernel.PartitionId;
 import com.google.common.collect.Lists;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
@@ -126,6 +130,21 @@ public final class CommandRequests {
                             operation.with(share, operation.id().plus(number * commands.size()), 0), share.size());
                 })
                 .thenApply(results -> split.join(results, commands.size()));
+    }
+
+    /** Empty unless the keys have one home that commits in batches. A receipt does not prove the level {@code ALL}. */
+    public Optional<IssuedTicket> ticketFor(Consistency level, List<Key> keys) {
+        Topology topology = port.topology().get();
+        if (topology == null || topology.sharedOrder(keys, level).isEmpty()) {
+            return Optional.empty();
+        }
+        TopologyTargets targets = new TopologyTargets(topology, level, lag, homes);
+        PartitionId partition = keys.isEmpty() ? new PartitionId(0) : topology.partitionOf(keys.getFirst());
+        if (!targets.usesBatches() || !targets.isFenced(partition) || targets.needsAll()) {
+            return Optional.empty();
+        }
+        ProgramTicket ticket = new ProgramTicket(homes.tickets().next(topology), targets.region(), partition);
+        return Optional.of(new SearchableTicket(ticket, homes, port));
     }
 
     public CompletionStage<Result<Integer>> commit(CommitCommands commit) {

@@ -44,7 +44,9 @@ final class LatchCheck {
     private static CompletionStage<Boolean> ask(
             HomeEpoch epoch, List<PartitionId> partitions, long sinceNanos, TopologyTargets targets) {
         ReplicaClient home = epoch.isNone() ? null : targets.topology().numbered(epoch.home());
-        if (home == null || !home.responds()) {
+        // A home in another region never counts as silent, even when it has been replaced.
+        ReplicaClient present = targets.homes().known(targets.topology(), partitions.getFirst());
+        if (home == null || !home.responds() || (present != null && !present.equals(home))) {
             return CompletableFuture.completedFuture(false);
         }
         Clock clock = targets.homes().clock();

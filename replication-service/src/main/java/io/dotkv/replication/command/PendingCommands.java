@@ -184,11 +184,20 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
         Awaited call = awaited.get();
         if (call != null
                 && nowNanos - call.sentNanos > OVERDUE_NANOS
-                && (call.hasTicket || call.replica.isSilent())
+                && (call.hasTicket || call.replica.isSilent() || followsFarHome())
                 && giveUp(call)) {
             call.onSilence.run();
         }
         decide(List::of, nextLookNanos(nowNanos));
+    }
+
+    /** A guest never takes a home for silent, so it has to ask whether the home's own region has replaced it. */
+    private boolean followsFarHome() {
+        Topology topology = targets.topology();
+        if (topology.isGuest()) {
+            operation.requests().forEach(each -> targets.homes().follow(topology, topology.partitionOf(each.key())));
+        }
+        return topology.isGuest();
     }
 
     private long nextLookNanos(long nowNanos) {

@@ -1,5 +1,6 @@
 package io.dotkv.replication.command;
 
+import io.dotkv.replication.api.ProgramTicket;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.dotkv.kernel.PartitionId;
@@ -67,9 +68,19 @@ final class ProgramCommit {
                 epochs.put(use.partition(), use.epoch());
             }
         }
-        return targets.usesBatches() && !epochs.isEmpty()
-                ? BatchedCommit.start(this, part, epochs, port)
-                : PartCommit.start(this, part, port);
+        boolean isBatch = targets.usesBatches() && !epochs.isEmpty();
+        for (ProgramTicket.Answered receipt : request.receipts()) {
+            ProgramTicket ticket = receipt.ticket();
+            if (!isBatch
+                    || parts.size() > 1
+                    || !ticket.region().equals(targets.region())
+                    || ticket.partition().number() >= targets.topology().partitioning().partitions()
+                    || epochs.computeIfAbsent(ticket.partition(), targets::epochOf).home() != home) {
+                epochEnded();
+                return Result.refused(undone("its home has changed"));
+            }
+        }
+        return isBatch ? BatchedCommit.start(this, part, epochs, port) : PartCommit.start(this, part, port);
     }
 
     private static Result<Integer> both(Result<Integer> some, Result<Integer> other) {

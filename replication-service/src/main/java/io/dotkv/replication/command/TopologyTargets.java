@@ -189,6 +189,11 @@ record TopologyTargets(Topology topology, Consistency level, LagCheck lag, Homes
         return topology.ranked(partition, level).size() / 2 + 1;
     }
 
+    /** The region of these homes; empty in a cluster without regions. */
+    String region() {
+        return topology.hasRegions() ? topology.region() : "";
+    }
+
     boolean needsAll() {
         return level == Consistency.ALL;
     }

@@ -1,5 +1,6 @@
 package io.dotkv.replication.home;
 
+import io.dotkv.replication.api.IssuedTicket;
 import com.google.common.collect.Lists;
 import io.dotkv.cluster.api.Cluster;
 import io.dotkv.cluster.api.ClusterView;
@@ -140,6 +141,11 @@ public final class LocalHome implements CommandHome, HomeReports {
             homes.follow(own, partitionOf(stored, own));
         }
         return home.map(ReplicaClient::node);
+    }
+
+    @Override
+    public Optional<IssuedTicket> ticketFor(Consistency level, int database, List<Bytes> keys) {
+        return router.commandsOf(database).ticketFor(level, stored(database, keys));
     }
 
     /** In a database of one piece, any key stands for all. */

@@ -184,6 +184,12 @@ public final class DatabaseRouter {
         return guest == null ? null : guest.topology();
     }
 
+    /** The coordinator for the region in which a new program of a database will run. */
+    public CommandRequests commandsOf(int database) {
+        GuestRoute guest = guestOf(database, DatabaseRegion::wanted);
+        return guest == null ? own : guest.commands();
+    }
+
     private @Nullable GuestRoute guestOf(int database, Function<DatabaseRegion, String> choice) {
         Topology current = regional;
         return current == null

@@ -48,6 +48,8 @@ final class RedisSessions {
             new RequestContext(Principal.ANONYMOUS, () -> "client", "redis", "redis", TraceContext.NONE);
 
     private final ClientPorts ports;
+    private final long operationNanos;
+    private final boolean forwards;
     private final Map<NodeId, Port> byNode = new TreeMap<>();
 
     private Predicate<NodeId> isUsed = _ -> true;
@@ -57,6 +59,13 @@ final class RedisSessions {
     private record Port(NodeProcess process, Sessions sessions, ProgramHost host) {}
 
     RedisSessions(ClientPorts ports) {
+        this(ports, OPERATION_NANOS, true);
+    }
+
+    /** @param forwards whether scripts and transactions travel to their home */
+    RedisSessions(ClientPorts ports, long operationNanos, boolean forwards) {
+        this.operationNanos = operationNanos;
+        this.forwards = forwards;
         this.ports = ports;
     }
 
@@ -94,7 +103,7 @@ final class RedisSessions {
     /** Sends a pipeline to a random node, on a new connection. */
     void send(ClientPorts from, Pipeline pipeline, Consumer<PipelineAnswer> taker) {
         String what = "database " + pipeline.database() + " " + pipeline.lines();
-        from.call(what, 3 * OPERATION_NANOS, (node, _) -> run(node, pipeline), replies -> {
+        from.call(what, 3 * operationNanos, (node, _) -> run(node, pipeline), replies -> {
             lookForHome();
             PipelineAnswer answer = replies.map(PipelineAnswer::of).orElse(PipelineAnswer.NONE);
             ports.world().trace().event("redis", what + " answers " + answer);
@@ -140,7 +149,7 @@ final class RedisSessions {
                     new LocalClientApi(node.replication(), node.clock()),
                     node.clock(),
                     ports.random().fork(),
-                    new DatabaseSettings(ports.place().levelAt(node), OPERATION_NANOS, 1 << 20, Long.MAX_VALUE),
+                    new DatabaseSettings(ports.place().levelAt(node), operationNanos, 1 << 20, Long.MAX_VALUE),
                     Databases.Listeners.of(lines)));
             sessions.databases().home(node.replication().home());
             LocalReplication replication = node.replication();
@@ -164,7 +173,9 @@ final class RedisSessions {
                             ports.world().network(), node, ports.nodes(), home -> portOf(home).host),
                     node.endpoint().scheduler(),
                     null);
-            sessions.route(new ProgramForwarder(forwarding, sessions.databases()));
+            if (forwards) {
+                sessions.route(new ProgramForwarder(forwarding, sessions.databases()));
+            }
             ProgramHost host = new ProgramHost(
                     sessions, forwarding, () -> replication.status().ready());
             port = new Port(node.endpoint(), sessions, host);

@@ -15,7 +15,8 @@ import io.dotkv.kernel.encoding.MalformedException;
  * @param replies for {@link Fate#ANSWERED}, in a form that the sender of the call knows; otherwise empty
  */
 public record CallReceipt(CallTicket ticket, Fate fate, Bytes replies) {
-    public static final int MAX_REPLY_BYTES = 64 << 10;
+    /** Has room for a reply of 64 KiB, with its framing and the replies before it in a pipeline. */
+    public static final int MAX_REPLY_BYTES = 96 << 10;
 
     private static final List<Fate> CODES = List.of(Fate.ANSWERED, Fate.CANCELLED, Fate.UNKNOWN);
 

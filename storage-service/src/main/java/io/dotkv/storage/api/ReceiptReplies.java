@@ -17,9 +17,9 @@ import io.dotkv.commands.KeyRequest;
 import io.dotkv.kernel.encoding.MalformedException;
 /** The form of replies in a {@link CallReceipt}. Each begins with a letter for its type. */
 public final class ReceiptReplies {
-    private static final int MAX_DEPTH = 64;
+    private static final int MAX_DEPTH = 128;
     /** A reply of more memory than this cannot fit into a receipt, so it is not encoded. */
-    private static final long MAX_WEIGHT_BYTES = 32L * CallReceipt.MAX_REPLY_BYTES;
+    public static final long MAX_WEIGHT_BYTES = 32L * CallReceipt.MAX_REPLY_BYTES;
 
     private static final List<Executed.Effect> EFFECTS = List.of(Executed.Effect.NONE, Executed.Effect.CHANGED, Executed.Effect.DELETED);
     private static final List<Reply.Cause> CAUSES = List.of(Reply.Cause.COMMAND, Reply.Cause.TOO_LONG, Reply.Cause.NOT_APPLIED, Reply.Cause.UNKNOWN);

@@ -165,7 +165,7 @@ public final class HomeBatches {
         });
         if (used.size() < call.epochs().size()
                 || !used.containsAll(program.replicas().sequencedKeySet())
-                || Iterables.any(call.receipts(), receipt -> mayBeCancelled(receipt.ticket(), used.getFirst()))) {
+                || Iterables.any(call.receipts(), receipt -> mayBeCancelled(receipt.ticket(), used))) {
             ports.programs().undo(program);
             return CompletableFuture.completedFuture(Outcome.done(false));
         } else if (shard.isExpired(call.deadlineNanos())) {
@@ -182,9 +182,12 @@ public final class HomeBatches {
     }
 
     /** Unlike a command, a program can outlast its epoch, and so meet replicas that have forgotten its cancellation. */
-    private boolean mayBeCancelled(CallTicket ticket, Replica replica) {
-        long since = replica.homeTerm().receiptsSince();
-        return isSpent(ticket) || (since != Long.MAX_VALUE && ticket.version() < since);
+    private boolean mayBeCancelled(CallTicket ticket, List<Replica> used) {
+        return isSpent(ticket)
+                || Iterables.any(used, replica -> {
+                    long since = replica.homeTerm().receiptsSince();
+                    return since != Long.MAX_VALUE && ticket.version() < since;
+                });
     }
 
     /** Runs at all shards, so that the call itself runs before or afterwards. */

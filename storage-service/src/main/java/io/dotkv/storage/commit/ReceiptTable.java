@@ -1,5 +1,7 @@
 package io.dotkv.storage.commit;
 
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.Objects;
 import io.dotkv.storage.api.CallReceipt;
 import java.util.ArrayList;
@@ -45,16 +47,14 @@ public final class ReceiptTable {
         if (senders.size() > MAX_SENDERS) {
             raise(senders.pollFirstEntry().getValue(), Long.MAX_VALUE);
         }
-        if (bytes > maxBytes) {
-            senders.sequencedValues().forEach(this::makeRoom);
+        while (bytes > maxBytes) {
+            // A slow call holds back the floor of its sender, whose other receipts then fill the table.
+            dropOldest(Collections.max(senders.sequencedValues(), Comparator.comparingInt(each -> each.byNumber.size())));
         }
     }
 
-    private void makeRoom(OfSender sender) {
-        while (bytes > maxBytes && !sender.byNumber.isEmpty()) {
-            sender.floor = sender.byNumber.firstKey() + 1;
-            bytes -= weightOf(sender.byNumber.pollFirstEntry().getValue());
-        }
+    private void dropOldest(OfSender sender) {
+        raise(sender, sender.byNumber.firstKey() + 1);
     }
 
     private void raise(OfSender sender, long floor) {

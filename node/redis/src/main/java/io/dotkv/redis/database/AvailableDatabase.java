@@ -151,7 +151,7 @@ final class AvailableDatabase implements Database {
             int runsLeft) {
         LatchedRun run = new LatchedRun(databases, number, caller, path, deadlocks);
         return run.carryOut(groups, program.apply(run)).thenCompose(reply -> {
-            if (!run.hasGivenWay() || runsLeft == 1) {
+            if (!run.hasGivenWay() || runsLeft == 1 || caller.isGivenBack()) {
                 ran(path.scope(), run.keys());
                 return CompletableFuture.completedFuture(reply);
             }

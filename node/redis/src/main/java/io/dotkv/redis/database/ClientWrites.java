@@ -1,5 +1,8 @@
 package io.dotkv.redis.database;
 
+import java.util.Collections;
+import org.jspecify.annotations.Nullable;
+import io.dotkv.replication.api.StagedWrites;
 import io.dotkv.commands.Executed;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
@@ -60,6 +63,16 @@ public final class ClientWrites {
                 }
             }
         }
+    }
+
+    /** The events that stand for staged writes. There are none without a partitioning, as without regions. */
+    static SortedMap<PartitionId, DotSet> eventsOf(StagedWrites staged, @Nullable Partitioning partitioning) {
+        if (partitioning == null) {
+            return Collections.emptySortedMap();
+        }
+        ClientWrites writes = new ClientWrites();
+        staged.all().forEach(write -> writes.add(write.delta(), 0, partitioning));
+        return writes.ask(0).events();
     }
 
     /** Notes the writes that the home has made for this client. */

@@ -1,5 +1,6 @@
 package io.dotkv.redis.database;
 
+import io.dotkv.replication.api.ProgramTicket;
 import com.google.common.collect.Lists;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
@@ -79,13 +80,18 @@ record CommandSender(
      *
      * @param others the further clients whose changes are among them
      */
-    void commit(StagedWrites staged, Set<Requester> others, Consumer<Result<Integer>> onEnd) {
+    void commit(
+            StagedWrites staged,
+            Set<Requester> others,
+            List<ProgramTicket.Answered> receipts,
+            Consumer<Result<Integer>> onEnd) {
         CommitCommands commit = new CommitCommands(
                 staged,
                 databases.settings().level(),
                 holder,
                 databases.deadlineNanos(),
-                Objects.requireNonNull(epochs));
+                Objects.requireNonNull(epochs),
+                receipts);
         caller.start(commit, result -> {
             if (result instanceof Result.Done<Integer>(Integer copies)) {
                 others.forEach(other -> other.shared(commit, copies));

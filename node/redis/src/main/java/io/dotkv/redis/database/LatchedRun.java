@@ -1,5 +1,8 @@
 package io.dotkv.redis.database;
 
+import io.dotkv.replication.api.ProgramTicket;
+import io.dotkv.replication.api.StagedWrites;
+import io.dotkv.replication.api.Result;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Executed;
@@ -51,6 +54,7 @@ final class LatchedRun {
     private final DeadlockHistory deadlocks;
     private final ProgramRun run;
     private final Keys keyspace;
+    private final RunReceipts receipts = new RunReceipts();
 
     /** The clients of a {@link ScriptBatch} other than {@link #caller}. */
     private final LinkedHashSet<Requester> others = new LinkedHashSet<>();
@@ -71,6 +75,7 @@ final class LatchedRun {
     private Scheduler.Cancellable alarm = () -> {};
     private long alarmNanos = ProgramRun.NEVER;
     private boolean isOver;
+    private volatile boolean isShared;
 
     private record Asked(ProgramStep step, CompletableFuture<List<Executed>> results) {}
 
@@ -98,14 +103,30 @@ final class LatchedRun {
 
     /** The stage completes on the caller's scheduler, and never fails. */
     CompletionStage<Reply> carryOut(SortedMap<Bytes, Bytes> groups, KeyProgram program) {
+        receipts.join(caller);
         return keyspace.carryOut(
                 caller,
                 _ -> caller.onScheduler(ask(new ProgramStep.Begin(groups)))
                         .thenCompose(_ -> program.run(keyspace))
                         .exceptionally(Errors::of)
-                        .thenCompose(reply -> ask(new ProgramStep.Finish(reply))
-                                .whenComplete((_, _) -> epochs.region().end())
-                                .thenApply(_ -> reply)));
+                        .thenCompose(this::finish));
+    }
+
+    private CompletionStage<Reply> finish(Reply reply) {
+        if (!isShared) {
+            replied(caller, reply);
+        }
+        return ask(new ProgramStep.Finish(reply))
+                .whenComplete((_, _) -> {
+                    epochs.region().end();
+                    receipts.end();
+                })
+                .thenApply(_ -> reply);
+    }
+
+    /** Notes the reply that a client gets if the run commits. */
+    void replied(Requester client, Reply reply) {
+        receipts.replied(client, reply);
     }
 
     /**
@@ -115,6 +136,8 @@ final class LatchedRun {
      */
     synchronized Keyspace keyspaceFor(Requester member, Set<Key> used) {
         run.share();
+        isShared = true;
+        receipts.join(member);
         active = sender.of(member);
         if (!member.equals(caller)) {
             others.add(member);
@@ -162,6 +185,10 @@ final class LatchedRun {
     synchronized boolean hasGivenWay() {
         return run.hasGivenWay()
                 || (epochs.isBroken() && (run.isUndoable() || !path.scope().writes()));
+    }
+
+    synchronized boolean needsOwnRun() {
+        return run.needsOwnRun();
     }
 
     synchronized boolean wasGivenUp() {
@@ -261,12 +288,7 @@ final class LatchedRun {
                             return run.executed(some, nowNanos);
                         }));
             }
-            case ProgramEffect.Commit commit ->
-                sender.commit(
-                        commit.staged(),
-                        others,
-                        copies -> decide(nowNanos -> run.committed(Errors.orThrow(copies), nowNanos)));
-
+            case ProgramEffect.Commit(StagedWrites staged) -> commit(staged);
             case ProgramEffect.Announce announce -> announce(announce);
             case ProgramEffect.AcquireCommonLatch(LatchRequest acquire) ->
                 sender.start(List.of(acquire), 0, null, _ -> decide(run::commonLatchAcquired));
@@ -278,6 +300,22 @@ final class LatchedRun {
             case ProgramEffect.Answer(List<Executed> results) -> endStep().complete(results);
             case ProgramEffect.Fail(Reply.Failed error) -> endStep().completeExceptionally(new CommandException(error));
         }
+    }
+
+    private void commit(StagedWrites staged) {
+        List<ProgramTicket.Answered> carried = isFinishing()
+                ? receipts.of(staged, sender.databases().settings().agreed())
+                : List.of();
+        sender.commit(staged, others, carried, copies -> {
+            if (!carried.isEmpty() && copies instanceof Result.NotApplied && epochs.isBroken()) {
+                receipts.giveBack();
+            }
+            decide(nowNanos -> run.committed(Errors.orThrow(copies), nowNanos));
+        });
+    }
+
+    private synchronized boolean isFinishing() {
+        return steps.getFirst().step instanceof ProgramStep.Finish;
     }
 
     private void noteAuthor(List<? extends KeyRequest> requests, List<Executed> results) {

@@ -42,6 +42,7 @@ public final class Requester {
     private volatile @Nullable RequestContext context;
     private @Nullable LinkedHashSet<Place> fed;
     private @Nullable MessageRelay relay;
+    private @Nullable HostedCall hostedCall;
     private volatile @Nullable BiConsumer<Operation<?>, Object> onDone;
     private int copies = Integer.MAX_VALUE;
     private int selected;
@@ -124,6 +125,20 @@ public final class Requester {
         relay = toItsNode;
     }
 
+    /** Null unless it runs a program that another node has forwarded with a ticket. */
+    public @Nullable HostedCall hostedCall() {
+        return hostedCall;
+    }
+
+    public void hostedCall(HostedCall call) {
+        hostedCall = call;
+    }
+
+    /** Whether its program is left to the node that has forwarded it. */
+    public boolean isGivenBack() {
+        return hostedCall != null && hostedCall.isGivenBack();
+    }
+
     /** Sets who sees the value of each operation that is done, on any thread and before its caller does. */
     public void onDone(@Nullable BiConsumer<Operation<?>, Object> listener) {
         onDone = listener;
@@ -193,8 +208,11 @@ public final class Requester {
     }
 
     private <R> CompletableFuture<Result<R>> begin(Operation<R> operation) {
-        CompletableFuture<Result<R>> running =
-                api.execute(Objects.requireNonNull(context), operation).toCompletableFuture();
+        RequestContext own = Objects.requireNonNull(context);
+        CompletableFuture<Result<R>> running = (hostedCall == null
+                        ? api.execute(own, operation)
+                        : hostedCall.admit(operation, () -> api.execute(own, operation)))
+                .toCompletableFuture();
         BiConsumer<Operation<?>, Object> listener = onDone;
         if (listener != null) {
             running = running.whenComplete((result, _) -> {

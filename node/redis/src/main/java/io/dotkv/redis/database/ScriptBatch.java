@@ -32,6 +32,8 @@ final class ScriptBatch {
 
     private static final long MAX_REPLY_BYTES = 1 << 20;
 
+    private static final Reply GIVEN_BACK = Reply.Failed.notApplied("The script was undone.");
+
     private final AvailableDatabase database;
     private final List<QueuedScripts> queued;
     private final List<Member> members = new ArrayList<>();
@@ -68,7 +70,7 @@ final class ScriptBatch {
         }
         LatchedRun run = database.sharedRun(queued);
         if (run == null) {
-            return runAlone(null);
+            return runAlone(null, false);
         }
         SortedMap<Bytes, Bytes> groups = new TreeMap<>();
         queued.forEach(each -> groups.putAll(each.groups()));
@@ -79,6 +81,7 @@ final class ScriptBatch {
     private CompletionStage<Reply> runMembers(LatchedRun run) {
         long beganNanos = database.nowNanos();
         return Requester.repeat(() -> runNext(run).thenApply(reply -> {
+                    run.replied(members.get(replies.size()).caller, reply);
                     replies.add(reply);
                     replyBytes += Reply.weightBytes(reply);
                     hasScriptFailed = Reply.isFault(reply) || run.hasFailed();
@@ -86,12 +89,18 @@ final class ScriptBatch {
                     return !hasScriptFailed
                             && !Errors.hasCode(reply, Errors.KILLED)
                             && replies.size() < members.size()
+                            && !hasFullReceipt(members.get(replies.size()).caller)
                             && replyBytes < MAX_REPLY_BYTES
                             && run.isSmall()
                             && database.nowNanos() - beganNanos
                                     < (replies.size() < FIRST_SCRIPTS ? MAX_FIRST_NANOS : MAX_NANOS);
                 }))
                 .thenApply(_ -> Reply.isFault(replies.getLast()) ? replies.getLast() : Reply.OK);
+    }
+
+    private static boolean hasFullReceipt(Requester client) {
+        HostedCall call = client.hostedCall();
+        return call != null && call.isFull();
     }
 
     private CompletionStage<Reply> runNext(LatchedRun run) {
@@ -111,7 +120,7 @@ final class ScriptBatch {
             return CompletableFuture.completedFuture(List.of());
         } else if (hasScriptFailed || replies.isEmpty() || run.hasGivenWay()) {
             // A script that was killed, or has reached a limit or a deadline, does not run again.
-            return runAlone(hasScriptFailed && !run.hasGivenWay() ? outcome : null);
+            return runAlone(hasScriptFailed && !run.hasGivenWay() ? outcome : null, run.needsOwnRun());
         }
         members.subList(0, replies.size()).forEach(each -> database.ran(each.script.scope(), List.copyOf(each.used)));
         if (outcome instanceof Reply.Failed) {
@@ -137,16 +146,25 @@ final class ScriptBatch {
     }
 
     /**
-     * Runs the scripts that had begun, and at least the first one of each client, each with a commit of its own.
+     * Runs the scripts that had begun, and at least the first one of each client, each with a commit of its own. A
+     * receipt covers one commit, so of a pipeline with a ticket only the first script runs. The exception is the
+     * pipeline whose own script has ended the run, and would end the next one too.
      *
      * @param ofLast the reply of the script that has begun last; null if it runs again too
      */
-    private CompletionStage<List<QueuedScripts>> runAlone(@Nullable Reply ofLast) {
+    private CompletionStage<List<QueuedScripts>> runAlone(@Nullable Reply ofLast, boolean needsOwnRun) {
         int from = 0;
         for (QueuedScripts some : queued) {
             int count =
                     Math.clamp((long) replies.size() - from, 1, some.scripts().size());
-            runInOrder(some, count, from + count == replies.size() ? ofLast : null);
+            boolean hasLast = from + count == replies.size();
+            HostedCall call = some.caller().hostedCall();
+            if (call != null && count > 1 && hasLast && (ofLast != null || needsOwnRun)) {
+                call.split();
+            } else if (call != null) {
+                count = 1;
+            }
+            runInOrder(some, count, some.caller().isGivenBack() ? GIVEN_BACK : hasLast ? ofLast : null);
             from += some.scripts().size();
         }
         return CompletableFuture.allOf(

@@ -1,5 +1,6 @@
 package io.dotkv.redis.forward;
 
+import io.dotkv.replication.api.ProgramTicket;
 import io.dotkv.bus.Bus;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.database.DatabaseSettings;
@@ -14,8 +15,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param scripts the texts of the scripts that the requests name by their SHA-1; empty unless the home has asked for
  *     them
+ * @param ticket null if the program leaves no receipt
  */
-public record ForwardedProgram(ClientProgram program, Terms terms, Client client, List<Bytes> scripts) {
+public record ForwardedProgram(
+        ClientProgram program, Terms terms, Client client, List<Bytes> scripts, @Nullable ProgramTicket ticket) {
+
+    public ForwardedProgram(ClientProgram program, Terms terms, Client client, List<Bytes> scripts) {
+        this(program, terms, client, scripts, null);
+    }
 
     /** The settings of a node on which the result of a program depends. The home must have equal settings. */
     public record Terms(String level, long timeoutNanos, int maxValueBytes, int strictDatabase, String eventLetters) {
@@ -40,6 +47,10 @@ public record ForwardedProgram(ClientProgram program, Terms terms, Client client
     public record Client(Voucher user, String address, int copies, long slowMicros) {}
 
     ForwardedProgram with(List<Bytes> texts) {
-        return new ForwardedProgram(program, terms, client, texts);
+        return new ForwardedProgram(program, terms, client, texts, ticket);
+    }
+
+    ForwardedProgram under(ProgramTicket issued) {
+        return new ForwardedProgram(program, terms, client, scripts, issued);
     }
 }

@@ -35,6 +35,9 @@ public sealed interface FromHome {
      */
     record Calls(long id, List<EndedCall> calls) implements FromHome {}
 
+    /** The program has to write without a receipt, and waits for {@link ToHome.Waived}. */
+    record Waive(long id) implements FromHome {}
+
     /** The last message about a program: its outcome, and the commands that were not reported yet. */
     record Ended(long id, List<EndedCall> calls, ProgramOutcome outcome) implements FromHome {}
 }

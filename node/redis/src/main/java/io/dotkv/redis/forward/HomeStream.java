@@ -1,5 +1,6 @@
 package io.dotkv.redis.forward;
 
+import java.util.concurrent.CompletionStage;
 import io.dotkv.bus.Bus;
 import io.dotkv.bus.Topic;
 import io.dotkv.kernel.NodeId;
@@ -52,8 +53,8 @@ final class HomeStream implements ProgramStreams.Receiver<FromHome> {
     private final NodeId home;
     private final ForwardingPorts ports;
     private final Clock clock;
-    private final LinkedHashMap<Long, PendingProgram> sent = new LinkedHashMap<>();
-    private final List<PendingProgram> unsent = new ArrayList<>();
+    private final LinkedHashMap<Long, SentProgram> sent = new LinkedHashMap<>();
+    private final List<SentProgram> unsent = new ArrayList<>();
     private volatile @Nullable Sender<ToHome> sender;
     private long lastId;
 
@@ -68,25 +69,6 @@ final class HomeStream implements ProgramStreams.Receiver<FromHome> {
     private boolean wasUsed;
     private boolean isBroken;
     private long brokenNanos;
-
-    private static final class PendingProgram {
-        final ForwardedProgram program;
-        final Consumer<EndedCall> onCall;
-        final CompletableFuture<ProgramOutcome> outcome = new CompletableFuture<>();
-
-        /**
-         * The home sends back the messages that the program publishes, and this node's {@link Bus} carries them to the
-         * subscribers. This future completes when the bus has room for more after those messages, and the program's
-         * outcome waits for it. Null if the program has published nothing.
-         */
-        @Nullable
-        CompletableFuture<?> room;
-
-        PendingProgram(ForwardedProgram program, Consumer<EndedCall> onCall) {
-            this.program = program;
-            this.onCall = onCall;
-        }
-    }
 
     private HomeStream(NodeId home, ForwardingPorts ports, Clock clock) {
         this.home = home;
@@ -109,14 +91,8 @@ final class HomeStream implements ProgramStreams.Receiver<FromHome> {
         return isBroken && clock.monotonicNanos() - brokenNanos >= PAUSE_NANOS;
     }
 
-    /**
-     * Forwards a program. The future completes on any thread, and never fails.
-     *
-     * @param onCall gets the commands that the home reports for the program, on any thread and before the future
-     *     completes
-     */
-    CompletableFuture<ProgramOutcome> send(ForwardedProgram program, Consumer<EndedCall> onCall) {
-        PendingProgram pending = new PendingProgram(program, onCall);
+    /** Forwards a program. The future completes on any thread, and never fails. */
+    CompletableFuture<ProgramOutcome> send(SentProgram pending) {
         boolean isBehind = sender != null && sender.isBehind();
         ToHome message;
         synchronized (this) {
@@ -138,7 +114,7 @@ final class HomeStream implements ProgramStreams.Receiver<FromHome> {
         return pending.outcome;
     }
 
-    private ToHome depart(PendingProgram pending) {
+    private ToHome depart(SentProgram pending) {
         sent.put(++lastId, pending);
         return new ToHome.Run(lastId, homeNanos + LATE_NANOS, pending.program);
     }
@@ -163,7 +139,7 @@ final class HomeStream implements ProgramStreams.Receiver<FromHome> {
 
     private void tick() {
         boolean isLost = !ports.home().responds(home);
-        List<PendingProgram> givenUp;
+        List<SentProgram> givenUp;
         ToHome ping;
         synchronized (this) {
             isTicking = false;
@@ -177,7 +153,7 @@ final class HomeStream implements ProgramStreams.Receiver<FromHome> {
             ping = ping();
             tickLater();
         }
-        givenUp.forEach(pending -> pending.outcome.complete(NotBegun.UNABLE));
+        givenUp.forEach(pending -> pending.end(NotBegun.UNABLE));
         if (isLost) {
             broken();
             Objects.requireNonNull(sender).close();
@@ -186,8 +162,8 @@ final class HomeStream implements ProgramStreams.Receiver<FromHome> {
         }
     }
 
-    private List<PendingProgram> takeUnsent() {
-        List<PendingProgram> taken = List.copyOf(unsent);
+    private List<SentProgram> takeUnsent() {
+        List<SentProgram> taken = List.copyOf(unsent);
         unsent.clear();
         return taken;
     }
@@ -198,9 +174,15 @@ final class HomeStream implements ProgramStreams.Receiver<FromHome> {
             case FromHome.Pong(long nanos) -> ponged(nanos).forEach(this::transmit);
             case FromHome.Relayed relayed -> relay(relayed);
             case FromHome.Calls(long id, List<EndedCall> calls) -> {
-                PendingProgram pending = heardOf(id);
+                SentProgram pending = heardOf(id);
                 if (pending != null) {
                     calls.forEach(pending.onCall);
+                }
+            }
+            case FromHome.Waive(long id) -> {
+                SentProgram pending = heardOf(id);
+                if (pending != null && pending.waive()) {
+                    transmit(new ToHome.Waived(id));
                 }
             }
             case FromHome.Ended ended -> end(ended);
@@ -217,34 +199,23 @@ final class HomeStream implements ProgramStreams.Receiver<FromHome> {
         return runs;
     }
 
-    private synchronized @Nullable PendingProgram heardOf(long id) {
+    private synchronized @Nullable SentProgram heardOf(long id) {
         silentTicks = 0;
         return sent.get(id);
     }
 
     private void relay(FromHome.Relayed message) {
-        PendingProgram pending = heardOf(message.id());
-        Bus bus = ports.bus();
-        if (pending == null || bus == null) {
-            return;
-        }
-        if (message.topic().equals(Topic.MONITOR)) {
-            bus.stream(message.topic(), message.payload());
-        } else if (message.kind() == FromHome.Relayed.Kind.NOTIFICATION) {
-            var _ = bus.publish(message.topic(), message.payload());
-        } else {
-            CompletableFuture<?> room =
-                    bus.publishAccepted(message.topic(), message.payload()).room();
-            pending.room =
-                    pending.room == null || pending.room.isDone() ? room : CompletableFuture.allOf(pending.room, room);
+        SentProgram pending = heardOf(message.id());
+        if (pending != null) {
+            CompletionStage<?> room = pending.relay(message);
             if (message.kind() == FromHome.Relayed.Kind.AWAITED) {
-                var _ = pending.room.thenRun(() -> transmit(new ToHome.Proceed(message.id())));
+                var _ = room.thenRun(() -> transmit(new ToHome.Proceed(message.id())));
             }
         }
     }
 
     private void end(FromHome.Ended ended) {
-        PendingProgram pending;
+        SentProgram pending;
         synchronized (this) {
             silentTicks = 0;
             pending = sent.remove(ended.id());
@@ -256,18 +227,14 @@ final class HomeStream implements ProgramStreams.Receiver<FromHome> {
         try {
             ended.calls().forEach(pending.onCall);
         } finally {
-            if (pending.room == null) {
-                pending.outcome.complete(ended.outcome());
-            } else {
-                var _ = pending.room.thenRun(() -> pending.outcome.complete(ended.outcome()));
-            }
+            pending.end(ended.outcome());
         }
     }
 
     @Override
     public void broken() {
-        List<PendingProgram> lost;
-        List<PendingProgram> kept;
+        List<SentProgram> lost;
+        List<SentProgram> kept;
         synchronized (this) {
             brokenNanos = isBroken ? brokenNanos : clock.monotonicNanos();
             isBroken = true;
@@ -275,7 +242,7 @@ final class HomeStream implements ProgramStreams.Receiver<FromHome> {
             sent.clear();
             kept = takeUnsent();
         }
-        lost.forEach(pending -> pending.outcome.complete(new ProgramOutcome.Lost()));
-        kept.forEach(pending -> pending.outcome.complete(NotBegun.UNABLE));
+        lost.forEach(pending -> pending.end(new ProgramOutcome.Lost()));
+        kept.forEach(pending -> pending.end(NotBegun.UNABLE));
     }
 }

@@ -1,5 +1,6 @@
 package io.dotkv.redis.forward;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import io.dotkv.bus.Topic;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.ports.Scheduler;
@@ -43,6 +44,8 @@ final class HostedProgram implements RemoteClient {
     private final Scheduler scheduler;
     private List<EndedCall> calls = new ArrayList<>();
     private CompletableFuture<Boolean> hasRoom = CompletableFuture.completedFuture(true);
+    private final CompletableFuture<Boolean> isWaived = new CompletableFuture<>();
+    private final AtomicBoolean hasAskedToWaive = new AtomicBoolean();
     private long windowBytes;
     private volatile boolean hasMonitorGap;
 
@@ -95,6 +98,26 @@ final class HostedProgram implements RemoteClient {
             room = hasRoom;
         }
         room.complete(isThereRoom);
+    }
+
+    /** Asks the client's node to waive the program's ticket. The result is false if it has not answered in time. */
+    CompletionStage<Boolean> waive() {
+        if (hasAskedToWaive.compareAndSet(false, true)) {
+            Scheduler.Cancellable timer = scheduler.schedule(() -> isWaived.complete(false), PATIENCE_NANOS);
+            var _ = isWaived.thenRun(timer::cancel);
+            stream.send(new FromHome.Waive(id));
+        }
+        return isWaived;
+    }
+
+    void waived() {
+        isWaived.complete(true);
+    }
+
+    /** Ends all waits for the client's node. */
+    void broken() {
+        proceed(false);
+        isWaived.complete(false);
     }
 
     /** Drops the message if the stream is congested. An empty line then tells clients of {@code MONITOR} of the gap. */

@@ -1,5 +1,7 @@
 package io.dotkv.redis.forward;
 
+import io.dotkv.replication.api.IssuedTicket;
+import io.dotkv.replication.api.Consistency;
 import io.dotkv.bus.Bus;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
@@ -20,9 +22,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Forwards the programs of this node's clients to the home. A program that has surely not begun there is sent again, to
- * the node that is the home by then, or runs at this node. A program that may have changed something is never sent
- * again. Any thread.
+ * Forwards the programs of this node's clients to the home. A program that has surely changed nothing there is sent
+ * again, to the node that is the home by then, or runs at this node. If the answer is lost, the receipt of the program
+ * has its reply, or shows that it has changed nothing. Any thread.
  */
 public final class ProgramForwarder implements ProgramRoute {
 
@@ -81,14 +83,14 @@ public final class ProgramForwarder implements ProgramRoute {
     }
 
     /** The stage completes on the session's scheduler. */
-    private CompletionStage<ProgramOutcome> send(Session session, ForwardedProgram program, NodeId home) {
+    private CompletionStage<ProgramOutcome> send(Session session, SentProgram program, NodeId home) {
         HomeStream stream = streams.get(home);
         if (stream == null || stream.isOver()) {
             stream = streams.compute(
                     home,
                     (_, old) -> old == null || old.isOver() ? HomeStream.open(home, ports, databases.clock()) : old);
         }
-        return session.caller().onScheduler(stream.send(program, session::endedAtHome));
+        return session.caller().onScheduler(stream.send(program));
     }
 
     private CompletionStage<Reply> kill(Session session, Request request, NodeId home) {
@@ -96,7 +98,7 @@ public final class ProgramForwarder implements ProgramRoute {
         ForwardedProgram packed = pack(session, new ClientProgram(0, request));
         return packed == null
                 ? CompletableFuture.completedFuture(unreached)
-                : send(session, packed, home)
+                : send(session, new SentProgram(packed, session::endedAtHome, ports.bus()), home)
                         .thenApply(outcome -> outcome instanceof ProgramOutcome.Done done ? done.reply() : unreached);
     }
 
@@ -121,15 +123,45 @@ public final class ProgramForwarder implements ProgramRoute {
                             .ports
                             .scripts()
                             .left(session, scripts, (killer, request) -> forwarder.kill(killer, request, home));
-            return forwarder.send(session, program, home).thenCompose(outcome -> {
-                back.run();
-                return switch (outcome) {
-                    case ProgramOutcome.Done done -> CompletableFuture.completedFuture(take(done));
-                    case ProgramOutcome.Lost _ when scope.writes() -> CompletableFuture.completedFuture(lostAt(home));
-                    case ProgramOutcome.Lost _ -> again(program, home, NotBegun.UNABLE, attempt);
-                    case NotBegun why -> again(program, home, why, attempt);
-                };
+            IssuedTicket ticket = ticketFor(program.program());
+            SentProgram sent = new SentProgram(
+                    ticket == null ? program : program.under(ticket.ticket()),
+                    session::endedAtHome,
+                    forwarder.ports.bus());
+            CompletionStage<ProgramOutcome> ended =
+                    forwarder.send(session, sent, home).whenComplete((_, _) -> back.run());
+            if (ticket != null) {
+                ended = ended.thenCompose(outcome -> sent.hasTicket() && isInDoubt(outcome, program.program(), home)
+                                ? new ReceiptOutcome(session, sent, scope, outcome).find(ticket)
+                                : CompletableFuture.completedFuture(outcome))
+                        .whenComplete((_, _) -> ticket.end());
+            }
+            return ended.thenCompose(outcome -> switch (outcome) {
+                case ProgramOutcome.Done done -> CompletableFuture.completedFuture(take(done));
+                case ProgramOutcome.Lost _ when scope.writes() -> CompletableFuture.completedFuture(lostAt(home));
+                case ProgramOutcome.Lost _ -> again(program, home, NotBegun.UNABLE, attempt);
+                case NotBegun _ when sent.hasPublished() -> CompletableFuture.completedFuture(lostAt(home));
+                case NotBegun why -> again(program, home, why, attempt);
             });
+        }
+
+        private @Nullable IssuedTicket ticketFor(ClientProgram program) {
+            Consistency level = forwarder.databases.settings().level();
+            return scope.writes()
+                    ? forwarder.ports.home().ticketFor(level, program.database(), scope.keys()).orElse(null)
+                    : null;
+        }
+
+        /** A home that is cut off or stops can still answer, with an error that the next home would not give. */
+        private boolean isInDoubt(ProgramOutcome outcome, ClientProgram program, NodeId tried) {
+            if (!(outcome instanceof ProgramOutcome.Done done)) {
+                return outcome instanceof ProgramOutcome.Lost;
+            }
+            Reply first = program.isPipeline() && done.reply() instanceof Reply.Items each
+                    ? each.items().getFirst()
+                    : done.reply();
+            return Reply.hasCause(first, Reply.Cause.UNKNOWN)
+                    || (Reply.isFault(first) && !tried.equals(forwarder.otherHome(program, scope)));
         }
 
         private Reply take(ProgramOutcome.Done done) {

@@ -1,5 +1,8 @@
 package io.dotkv.redis.forward;
 
+import io.dotkv.replication.api.ProgramTicket;
+import java.util.function.Consumer;
+import io.dotkv.redis.database.HostedCall;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.ports.Scheduler;
@@ -125,21 +128,25 @@ public final class ProgramHost {
                     answers.send(new FromHome.Pong(databases.clock().elapsedNanos()));
                 }
                 case ToHome.Run run -> scheduler.execute(() -> begin(run));
-                case ToHome.Proceed(long id) ->
-                    scheduler.execute(() -> {
-                        HostedProgram hostedProgram = hostedPrograms.get(id);
-                        if (hostedProgram != null) {
-                            hostedProgram.proceed(true);
-                        }
-                    });
+                case ToHome.Proceed(long id) -> tell(id, hostedProgram -> hostedProgram.proceed(true));
+                case ToHome.Waived(long id) -> tell(id, HostedProgram::waived);
             }
+        }
+
+        private void tell(long id, Consumer<HostedProgram> news) {
+            scheduler.execute(() -> {
+                HostedProgram hostedProgram = hostedPrograms.get(id);
+                if (hostedProgram != null) {
+                    news.accept(hostedProgram);
+                }
+            });
         }
 
         @Override
         public void broken() {
             isBroken = true;
             scheduler.execute(() -> List.copyOf(hostedPrograms.sequencedValues())
-                    .forEach(hostedProgram -> hostedProgram.proceed(false)));
+                    .forEach(HostedProgram::broken));
         }
 
         private void begin(ToHome.Run run) {
@@ -166,8 +173,11 @@ public final class ProgramHost {
             hostedPrograms.put(run.id(), hostedProgram);
             var _ = session.caller().guard(() -> run(session, program)).thenAccept(reply -> {
                 hostedPrograms.remove(run.id());
-                hostedProgram.end(new ProgramOutcome.Done(
-                        reply, session.caller().footprint(), ports.scripts().compiledFor(session)));
+                hostedProgram.end(
+                        session.caller().isGivenBack()
+                                ? NotBegun.UNABLE
+                                : new ProgramOutcome.Done(
+                                        reply, session.caller().footprint(), ports.scripts().compiledFor(session)));
                 leave(bytes);
             });
         }
@@ -192,13 +202,19 @@ public final class ProgramHost {
                     hostedProgram, scheduler, new RequestContext(user, client::address, RPC, RPC, TraceContext.NONE));
             session.select(database);
             session.caller().copies(client.copies());
+            ProgramTicket ticket = forwarded.ticket();
+            if (ticket != null) {
+                session.caller()
+                        .hostedCall(new HostedCall(
+                                ticket, hostedProgram::waive, () -> ports.scripts().compiledFor(session)));
+            }
             return session;
         }
 
         private static CompletionStage<Reply> run(Session session, ClientProgram program) {
             if (program.isTransaction()) {
                 return TransactionCommands.runForwarded(session, program);
-            } else if (program.requests().size() > 1) {
+            } else if (program.isPipeline()) {
                 return ScriptPipeline.run(session, program.requests());
             }
             Request request = program.requests().getFirst();

@@ -13,9 +13,9 @@ public sealed interface ProgramOutcome {
      */
     record Done(Reply reply, Footprint footprint, List<String> compiled) implements ProgramOutcome {}
 
-    /** The program has not begun, and never will. */
+    /** The program has changed nothing, and never will. */
     enum NotBegun implements ProgramOutcome {
-        /** The program was not sent, or the home cannot run it. */
+        /** The program was not sent, or the home cannot run it, or has undone it. */
         UNABLE,
         /** The program has arrived after the latest time at which it may begin. */
         LATE,

@@ -17,4 +17,7 @@ public sealed interface ToHome {
      * node passes the program's messages on to the subscribers, and now has room for more.
      */
     record Proceed(long id) implements ToHome {}
+
+    /** Answers {@link FromHome.Waive}: the client's node will not ask for a receipt of the program. */
+    record Waived(long id) implements ToHome {}
 }

@@ -4,7 +4,7 @@
  * forwarded, and sends it as a {@link io.dotkv.redis.forward.ForwardedProgram} on a {@link HomeStream}. At the home,
  * the {@link io.dotkv.redis.forward.ProgramHost} runs it in a session of its own, like a program of the home's own
  * clients. A {@link HostedProgram} sends back what the program publishes for subscribers, and its
- * {@link io.dotkv.redis.forward.ProgramOutcome}.
+ * {@link io.dotkv.redis.forward.ProgramOutcome}. If that is lost, a {@link ReceiptOutcome} replaces it.
  *
  * <p>{@link io.dotkv.redis.forward.ToHome} and {@link io.dotkv.redis.forward.FromHome} are the messages between the two
  * nodes, and {@link io.dotkv.redis.forward.ProgramStreams} carries them: by gRPC, or in the simulator.

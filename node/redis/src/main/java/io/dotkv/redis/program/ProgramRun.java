@@ -101,6 +101,9 @@ public final class ProgramRun {
      */
     private boolean hasCommitted;
 
+    /** Whether only the commit of the present step, which has not succeeded yet, has set {@link #hasCommitted}. */
+    private boolean isFirstCommit;
+
     public ProgramRun(RunTerms terms, RunFacts facts) {
         this.terms = terms;
         this.facts = facts;
@@ -113,6 +116,7 @@ public final class ProgramRun {
     public List<ProgramEffect> start(ProgramStep next, long nowNanos) {
         step = next;
         task = null;
+        isFirstCommit = false;
         results = List.of();
         List<ProgramEffect> before =
                 next instanceof ProgramStep.Finish && commonLatch != null ? commonLatch.end() : List.of();
@@ -167,6 +171,11 @@ public final class ProgramRun {
         }
     }
 
+    /** Whether the last script of a shared run needs several commits, or several homes. */
+    public boolean needsOwnRun() {
+        return needsOwnRun;
+    }
+
     /** Whether a step has failed, so that the run will not commit. */
     public boolean hasFailed() {
         return fatalError != null;
@@ -180,6 +189,7 @@ public final class ProgramRun {
     private void commitMidway() {
         requireOwnRun();
         latches.written();
+        isFirstCommit = !hasCommitted && step instanceof ProgramStep.CommitSoFar;
         hasCommitted = true;
         doNext(Task.COMMIT, Task.ANNOUNCE);
         removeNext(removals.takeAll());
@@ -420,6 +430,7 @@ public final class ProgramRun {
     /** @param copies the least number of replicas that have confirmed one of the changes */
     public List<ProgramEffect> committed(int copies, long nowNanos) {
         uncommitted.committed(copies);
+        isFirstCommit = false;
         hasCommitted = true;
         return proceed(nowNanos);
     }
@@ -437,6 +448,7 @@ public final class ProgramRun {
     public List<ProgramEffect> failed(Reply.Failed error) {
         latches.endWait();
         agenda.clear();
+        hasCommitted &= !(isFirstCommit && task == Task.COMMIT && error.cause() == Reply.Cause.NOT_APPLIED);
         fatalError = error;
         return endStep(new ProgramEffect.Fail(error));
     }

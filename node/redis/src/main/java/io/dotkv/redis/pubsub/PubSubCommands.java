@@ -1,5 +1,6 @@
 package io.dotkv.redis.pubsub;
 
+import io.dotkv.redis.database.HostedCall;
 import io.dotkv.bus.Bus;
 import io.dotkv.bus.Topic;
 import io.dotkv.commands.Argument;
@@ -146,6 +147,10 @@ public final class PubSubCommands {
         return allowed(session, List.of(Access.Role.WRITE.on(topic.name())), () -> {
             if (program == null) {
                 return send(topic, payload, relay);
+            }
+            HostedCall call = session.caller().hostedCall();
+            if (call != null) {
+                call.published(topic, payload);
             }
             return !bus.isOverloaded()
                             && program.holdBack(() -> sendAccepted(topic, payload, relay), request.sizeBytes())

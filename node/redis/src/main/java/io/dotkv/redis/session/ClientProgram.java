@@ -30,4 +30,9 @@ public record ClientProgram(
         }
         return bytes;
     }
+
+    /** Whether it has several scripts, so that its reply is an array with the replies of the first ones. */
+    public boolean isPipeline() {
+        return !isTransaction && requests.size() > 1;
+    }
 }

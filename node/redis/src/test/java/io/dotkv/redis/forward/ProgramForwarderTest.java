@@ -31,6 +31,7 @@ class ProgramForwarderTest {
         SessionClient atHome = redis.client(0, 0);
         List<Double> calls = Stream.of(atHome, atHome, client)
                 .map(each -> {
+                    redis.pass(Duration.ofSeconds(5));
                     CountingNodes.Cost before = redis.cost();
                     assertThat(each.call(SCRIPT)).doesNotStartWith("-");
                     assertThat(each.exec("INCR {q}n", "RPUSH {q}list a")).startsWith("[");
@@ -117,7 +118,8 @@ class ProgramForwarderTest {
     }
 
     @Test
-    void aProgramWhoseLineBreaksIsUnknownAndNeverRunsAgain() {
+    void withoutATicketAProgramWhoseLineBreaksIsUnknownAndNeverRunsAgain() {
+        lines.issueNoTickets();
         lines.hold(FromHome.Ended.class::isInstance);
         client.send(SCRIPT);
         redis.pass(Duration.ofMillis(50));
@@ -143,7 +145,8 @@ class ProgramForwarderTest {
     }
 
     @Test
-    void atASilentHomeOnlyTheProgramThatWasSentIsUnknown() {
+    void withoutTicketsOnlyTheProgramThatWasSentToASilentHomeIsUnknown() {
+        lines.issueNoTickets();
         client.expect(SCRIPT + " > 1");
         lines.hold(_ -> true);
         client.send(SCRIPT);
@@ -169,7 +172,7 @@ class ProgramForwarderTest {
 
         redis.client(1, 0).expect(SCRIPT + " > 2");
         assertThat(client.hasReply()).isFalse();
-        assertThat(client.read()).startsWith("-UNKNOWN");
+        assertThat(client.read()).isEqualTo("3");
     }
 
     @Test

@@ -29,7 +29,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /** Converts what the calls about batches consist of. A batch shares its bytes with its message. */
-final class BatchCodec {
+public final class BatchCodec {
     private static final EnumCodec<CallReceipt.Fate, CallFate> FATES =
             new EnumCodec<>(CallReceipt.Fate.class, CallFate.class);
 
@@ -83,7 +83,7 @@ final class BatchCodec {
         return new KeyDot(AlgebraCodec.decodeKey(write.getKey()), AlgebraCodec.decode(write.getEvent()));
     }
 
-    static Ticket encode(CallTicket ticket) {
+    public static Ticket encode(CallTicket ticket) {
         return Ticket.newBuilder()
                 .setSender(ticket.sender())
                 .setNumber(ticket.number())
@@ -92,7 +92,7 @@ final class BatchCodec {
                 .build();
     }
 
-    static CallTicket decode(Ticket ticket) throws MalformedException {
+    public static CallTicket decode(Ticket ticket) throws MalformedException {
         // The number 0 only carries a floor.
         if (ticket.getNumber() == 0 && ticket.getFloor() == 0) {
             throw new MalformedException("the number of a ticket is missing");

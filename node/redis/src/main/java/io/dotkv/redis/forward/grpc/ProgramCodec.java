@@ -1,5 +1,8 @@
 package io.dotkv.redis.forward.grpc;
 
+import io.dotkv.replication.api.ProgramTicket;
+import io.dotkv.storage.grpc.codec.BatchCodec;
+import io.dotkv.proto.program.v1.PlacedTicket;
 import io.dotkv.bus.Topic;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.DotSet;
@@ -56,6 +59,7 @@ final class ProgramCodec {
                     case ToHome.Ping _ -> request.setPing(true);
                     case ToHome.Run run -> request.setId(run.id()).setProgram(encode(run));
                     case ToHome.Proceed(long id) -> request.setId(id).setProceed(true);
+                    case ToHome.Waived(long id) -> request.setId(id).setWaived(true);
                 })
                 .build();
     }
@@ -66,6 +70,7 @@ final class ProgramCodec {
             case PROGRAM ->
                 new ToHome.Run(request.getId(), request.getProgram().getLatestNanos(), decode(request.getProgram()));
             case PROCEED -> new ToHome.Proceed(request.getId());
+            case WAIVED -> new ToHome.Waived(request.getId());
             case CONTENT_NOT_SET -> throw new MalformedException("a request without content");
         };
     }
@@ -101,6 +106,13 @@ final class ProgramCodec {
                         .setKey(AlgebraCodec.encode(key.bytes()))
                         .setVersion(ReplyCodec.encode(version)));
         run.program().scripts().forEach(text -> message.addScripts(AlgebraCodec.encode(text)));
+        ProgramTicket ticket = run.program().ticket();
+        if (ticket != null) {
+            message.getTicketBuilder()
+                    .setCall(BatchCodec.encode(ticket.call()))
+                    .setRegion(ticket.region())
+                    .setPartition(ticket.partition().number());
+        }
         return message;
     }
 
@@ -128,7 +140,16 @@ final class ProgramCodec {
                         client.getAddress(),
                         client.getCopies(),
                         client.getSlowMicros()),
-                AlgebraCodec.decodeAll(message.getScriptsList(), AlgebraCodec::decode));
+                AlgebraCodec.decodeAll(message.getScriptsList(), AlgebraCodec::decode),
+                message.hasTicket() ? decodeTicket(message.getTicket()) : null);
+    }
+
+    private static ProgramTicket decodeTicket(PlacedTicket ticket) throws MalformedException {
+        if (ticket.getPartition() < 0) {
+            throw new MalformedException("the partition of a ticket is out of range");
+        }
+        return new ProgramTicket(
+                BatchCodec.decode(ticket.getCall()), ticket.getRegion(), new PartitionId(ticket.getPartition()));
     }
 
     private static Request decodeRequest(Words words) throws MalformedException {
@@ -142,6 +163,7 @@ final class ProgramCodec {
         RunProgramsResponse.Builder response = RunProgramsResponse.newBuilder();
         switch (message) {
             case FromHome.Pong(long homeNanos) -> response.setHomeNanos(homeNanos);
+            case FromHome.Waive(long id) -> response.setId(id).setWaive(true);
             case FromHome.Relayed relayed -> response.setId(relayed.id()).setMessage(encodeRelayed(relayed));
             case FromHome.Calls(long id, List<EndedCall> calls) -> addCalls(calls, response.setId(id));
             case FromHome.Ended(long id, List<EndedCall> calls, ProgramOutcome outcome) -> {
@@ -161,6 +183,7 @@ final class ProgramCodec {
         List<EndedCall> calls = AlgebraCodec.decodeAll(response.getCallsList(), ProgramCodec::decodeCall);
         return switch (response.getContentCase()) {
             case HOME_NANOS -> new FromHome.Pong(response.getHomeNanos());
+            case WAIVE -> new FromHome.Waive(id);
             case MESSAGE -> decodeRelayed(id, response.getMessage());
             case RESULT -> new FromHome.Ended(id, calls, decodeResult(response.getResult()));
             case REFUSAL -> new FromHome.Ended(id, calls, decodeRefusal(response.getRefusal()));
