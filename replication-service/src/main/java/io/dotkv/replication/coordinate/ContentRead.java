@@ -201,7 +201,7 @@ public final class ContentRead {
                         new ElementRows(read.key(), kind),
                         owner,
                         LiveElements.of(control, port.clock().wallMillis()),
-                        read.deadlineNanos())));
+                        read)));
     }
 
     private CompletionStage<Result<Row>> control(Kind kind) {

@@ -1,5 +1,9 @@
 package io.dotkv.replication.coordinate;
 
+import io.dotkv.replication.api.Consistency;
+import io.dotkv.storage.api.ScanMode;
+import io.dotkv.storage.api.ScanRange;
+import io.dotkv.replication.api.Operation;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
@@ -30,7 +34,7 @@ import java.util.concurrent.CompletionStage;
  *
  * @param owner the row of the key
  */
-record ElementScan(Topology topology, ElementRows rows, JoinedRow owner, LiveElements live, long deadlineNanos) {
+record ElementScan(Topology topology, ElementRows rows, JoinedRow owner, LiveElements live, Operation.Read read) {
 
     private static final int PAGE_ROWS = 1_000;
 
@@ -54,7 +58,11 @@ record ElementScan(Topology topology, ElementRows rows, JoinedRow owner, LiveEle
                 control.bytes(),
                 rows.kind() == Kind.STRING ? STRING_PAGE_ROWS : PAGE_ROWS,
                 Set.of(topology.partitionOf(control)),
-                deadlineNanos);
+                read.deadlineNanos(),
+                ScanRange.ALL,
+                false,
+                ScanMode.MERGE,
+                topology.levelOf(read, topology.partitionOf(control)) == Consistency.ONE);
         List<CompletionStage<Result<RowPage>>> calls = topology.all().stream()
                 .filter(replica -> owner.answeredBy().contains(replica.node()))
                 .map(replica -> fetch(replica, request))
@@ -80,8 +88,8 @@ record ElementScan(Topology topology, ElementRows rows, JoinedRow owner, LiveEle
         ReplicaClient.onEnd(replica.storage().call(request), outcome -> {
             topology.saw(outcome);
             page.complete(
-                    outcome instanceof Outcome.Done<RowPage>(RowPage read)
-                            ? new Result.Done<>(read)
+                    outcome instanceof Outcome.Done<RowPage>(RowPage found)
+                            ? new Result.Done<>(found)
                             : new Result.NotApplied<>(unavailable(replica.node() + ": " + outcome.trouble())));
         });
         return page;

@@ -1,5 +1,6 @@
 package io.dotkv.replication.coordinate;
 
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
@@ -36,6 +37,7 @@ public final class PendingRead extends RunningCoordination<ReadEffect> {
     private final ReplicaClient[] replicas;
     private final boolean hasSession;
     private final boolean isLocal;
+    private final boolean mayBeStale;
     private final ReadCoordination coordination;
     private final CompletableFuture<Result<JoinedRow>> result = new CompletableFuture<>();
     private final long[] heldOf;
@@ -62,6 +64,7 @@ public final class PendingRead extends RunningCoordination<ReadEffect> {
         this.hasSession = !session.isEmpty();
         Consistency level = topology.levelOf(read, partition);
         this.isLocal = topology.isLocal(level);
+        this.mayBeStale = level == Consistency.ONE;
         this.coordination = new ReadCoordination(
                 read,
                 topology.candidates(partition, replicas, level),
@@ -137,7 +140,7 @@ public final class PendingRead extends RunningCoordination<ReadEffect> {
         switch (effect) {
             case ReadEffect.Ask(int replica) ->
                 replicas[replica].read(
-                        new Requests.Read(topology.placement(), key, deadlineNanos, held, isLocal),
+                        requestTo(replicas[replica]),
                         outcome -> answered(replica, outcome));
             case ReadEffect.Answer(Row row, List<NodeId> answeredBy) ->
                 reply(result, new Result.Done<>(new JoinedRow(row, answeredBy)), 0);
@@ -163,7 +166,7 @@ public final class PendingRead extends RunningCoordination<ReadEffect> {
                     told instanceof Outcome.Done<List<PartitionClock>>(List<PartitionClock> clocks) && !clocks.isEmpty()
                             ? clocks.getFirst().clock()
                             : DotSet.EMPTY;
-            replica.read(new Requests.Read(topology.placement(), key, deadlineNanos, held, isLocal), afterwards -> {
+            replica.read(requestTo(replica), afterwards -> {
                 decide(() -> coordination.verified(clock, afterwards));
                 closed();
             });
@@ -185,5 +188,12 @@ public final class PendingRead extends RunningCoordination<ReadEffect> {
             counters.repairing.decrementAndGet();
             closed();
         });
+    }
+
+    /** A storage of an earlier format has no batches, and would not understand a packed read that may be stale. */
+    private Requests.Read requestTo(ReplicaClient replica) {
+        boolean isMarked = mayBeStale
+                && (topology.supports(Feature.BATCHES) || replica.storage().isInProcess());
+        return new Requests.Read(topology.placement(), key, deadlineNanos, held, isLocal, isMarked);
     }
 }

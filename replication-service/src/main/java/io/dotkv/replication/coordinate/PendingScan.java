@@ -226,7 +226,8 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
                 scan.deadlineNanos(),
                 scan.range(),
                 topology.isLocal(scan.level()),
-                fetch.mode());
+                fetch.mode(),
+                scan.level() == Consistency.ONE);
         ReplicaClient replica = topology.all().get(fetch.node());
         CompletionStage<Outcome<RowPage>> call =
                 TracedCalls.call("scan", replica.node(), () -> replica.storage().call(request));

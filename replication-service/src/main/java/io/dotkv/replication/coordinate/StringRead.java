@@ -87,7 +87,7 @@ public final class StringRead {
         ElementRows pages = new ElementRows(read.key(), Kind.STRING);
         CompletionStage<Result<Boolean>> added = Result.then(live(pages, wallMillis), live -> {
             Topology topology = Objects.requireNonNull(port.topology().get());
-            return add(new ElementScan(topology, pages, owner, live, read.deadlineNanos()), Bytes.EMPTY, strings);
+            return add(new ElementScan(topology, pages, owner, live, read), Bytes.EMPTY, strings);
         });
         return Result.then(
                 Result.then(added, _ -> live(pages, wallMillis)), live -> Result.done(!strings.isOutdatedBy(live)));

@@ -51,7 +51,7 @@ final class SimulatedStorage implements Storage {
                 send(
                         "read " + TraceText.of(it.key()),
                         it,
-                        there -> new Requests.Read(it.placement(), it.key(), there, Row.EMPTY, it.isLocal()));
+                        there -> new Requests.Read(it.placement(), it.key(), there, Row.EMPTY, it.isLocal(), it.mayBeStale()));
             case Requests.Apply it ->
                 send(
                         "apply " + TraceText.of(it.delta()),
@@ -104,7 +104,8 @@ final class SimulatedStorage implements Storage {
                                 there,
                                 it.range(),
                                 it.isLocal(),
-                                it.mode()));
+                                it.mode(),
+                                it.mayBeStale()));
             case Requests.Digest it ->
                 send(
                         "digest",

@@ -48,9 +48,14 @@ public final class Requests {
      *     send the payloads that this row contains
      * @param isLocal whether a replica may answer even if it
      *     {@linkplain PartitionClock#votesLocally votes only in its own region}
+     * @param mayBeStale whether the row may lack acknowledged writes, so that the replica waits only briefly for a batch
      */
-    public record Read(long placement, Key key, long deadlineNanos, Row held, boolean isLocal)
+    public record Read(long placement, Key key, long deadlineNanos, Row held, boolean isLocal, boolean mayBeStale)
             implements StorageCall.Timed<Row> {
+        public Read(long placement, Key key, long deadlineNanos, Row held, boolean isLocal) {
+            this(placement, key, deadlineNanos, held, isLocal, false);
+        }
+
         /** A read that needs a replica which votes in all quorums, not only in those of its region. */
         public Read(long placement, Key key, long deadlineNanos, Row held) {
             this(placement, key, deadlineNanos, held, false);
@@ -151,6 +156,7 @@ public final class Requests {
      * @param range the bounds, and the direction in which keys follow {@code after}
      * @param isLocal whether a replica may answer even if it votes only in its own region
      * @param mode can ask for another order
+     * @param mayBeStale as for a {@link Read}
      */
     public record Scan(
             long placement,
@@ -161,8 +167,23 @@ public final class Requests {
             long deadlineNanos,
             ScanRange range,
             boolean isLocal,
-            ScanMode mode)
+            ScanMode mode,
+            boolean mayBeStale)
             implements StorageCall.Timed<RowPage> {
+        /** A scan that waits for the batches of its rows. */
+        public Scan(
+                long placement,
+                Bytes after,
+                Bytes prefix,
+                int limit,
+                Set<PartitionId> partitions,
+                long deadlineNanos,
+                ScanRange range,
+                boolean isLocal,
+                ScanMode mode) {
+            this(placement, after, prefix, limit, partitions, deadlineNanos, range, isLocal, mode, false);
+        }
+
         /** A scan that needs replicas which vote in all quorums, not only in those of their region. */
         public Scan(
                 long placement,

@@ -70,6 +70,21 @@ public final class BatchWaits {
                                 Outcome.refused(ports.state().expired())));
     }
 
+    /** As {@link #read(Predicate, long, Supplier)}, but a read that may be stale runs after a brief wait in any case. */
+    public <T> CompletionStage<Outcome<T>> read(
+            Predicate<Key> rows, boolean mayBeStale, long deadlineNanos, Supplier<CompletionStage<Outcome<T>>> read) {
+        if (!mayBeStale) {
+            return read(rows, deadlineNanos, read);
+        }
+        List<HeldBatch> hidden = hiding(rows);
+        return hidden.isEmpty()
+                ? read.get()
+                : await(
+                                Lists.transform(hidden, each -> each.visible),
+                                Math.min(BRIEF_NANOS, (deadlineNanos - ports.clock().monotonicNanos()) / 4))
+                        .thenCompose(_ -> read.get());
+    }
+
     /** Null if no held batch writes such a row. Otherwise the stage completes when they are applied, or soon. */
     public @Nullable CompletionStage<?> briefly(Predicate<Key> rows) {
         List<HeldBatch> hidden = hiding(rows);

@@ -249,6 +249,7 @@ public final class LocalStorage implements Storage {
             case Requests.Scan it ->
                 it.answeredBy(waits.read(
                         row -> it.placement() != 0 && row.bytes().startsWith(it.prefix()),
+                        it.mayBeStale(),
                         it.deadlineNanos(),
                         () -> answer(state -> snapshotReads.scan(state, it))));
             case Requests.Clocks it ->
@@ -345,7 +346,10 @@ public final class LocalStorage implements Storage {
     private CompletionStage<Outcome<Row>> read(Requests.Read request) {
         copies.request();
         return waits.read(
-                request.key()::equals, request.deadlineNanos(), () -> answer(state -> rowReads.read(state, request)));
+                request.key()::equals,
+                request.mayBeStale(),
+                request.deadlineNanos(),
+                () -> answer(state -> rowReads.read(state, request)));
     }
 
     @Override

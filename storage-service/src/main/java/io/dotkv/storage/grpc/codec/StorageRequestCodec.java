@@ -50,6 +50,7 @@ public final class StorageRequestCodec {
 
     public static ReadRequest encode(Requests.Read request, long nowNanos) {
         return ReadRequest.newBuilder()
+                .setStale(request.mayBeStale())
                 .setLocal(request.isLocal())
                 .setPlacement(request.placement())
                 .setKey(AlgebraCodec.encode(request.key().bytes()))
@@ -63,7 +64,8 @@ public final class StorageRequestCodec {
                 AlgebraCodec.decodeKey(request.getKey()),
                 deadlineNanos,
                 Row.EMPTY,
-                request.getLocal());
+                request.getLocal(),
+                request.getStale());
     }
 
     public static MutateRequest encode(Requests.Mutate request, long nowNanos) {
@@ -198,6 +200,7 @@ public final class StorageRequestCodec {
 
     public static ScanRequest encode(Requests.Scan request) {
         return ScanRequest.newBuilder()
+                .setStale(request.mayBeStale())
                 .setLocal(request.isLocal())
                 .setPlacement(request.placement())
                 .setAfter(AlgebraCodec.encode(request.after()))
@@ -229,7 +232,8 @@ public final class StorageRequestCodec {
                         partOfKey("end", request.getEnd()),
                         request.getReverse()),
                 request.getLocal(),
-                !request.getWalk() ? ScanMode.MERGE : request.getCount() ? ScanMode.COUNT : ScanMode.WALK);
+                !request.getWalk() ? ScanMode.MERGE : request.getCount() ? ScanMode.COUNT : ScanMode.WALK,
+                request.getStale());
     }
 
     public static AssumeRequest encode(Assignment assignment) {

@@ -20,7 +20,8 @@ import io.dotkv.wire.AlgebraCodec;
  * same rules as a message.
  *
  * <pre>
- * read    byte 1, or 3 if it is local; varint placement, varint microseconds left, bytes key, held values
+ * read    byte 1, or 3 if it is local; varint placement, varint microseconds left, bytes key, held values;
+ *         from format 8 on, the first byte is 16 higher if the row may be stale
  * apply   byte 2, varint placement, varint microseconds left, bytes request id, delta;
  *         from format 6 on also byte 4, the same, and the facts of the attempt;
  *         from format 7 on, the first byte is 8 higher if an epoch follows at the end
@@ -33,6 +34,7 @@ public final class PackedCodec {
     private static final int LOCAL_READ = 3;
     private static final int RANKED_APPLY = 4;
     private static final int WITH_EPOCH = 8;
+    private static final int STALE = 16;
 
     /** With one leaf and three actors, beside the key and the request id. */
     private static final int USUAL_BYTES = 96;
@@ -42,7 +44,7 @@ public final class PackedCodec {
     public static PackedRecord encode(long id, Requests.Read read, long nowNanos) {
         RecordWriter record =
                 new RecordWriter(USUAL_BYTES / 2 + read.key().bytes().length());
-        record.body.writeByte(read.isLocal() ? LOCAL_READ : READ);
+        record.body.writeByte((read.isLocal() ? LOCAL_READ : READ) | (read.mayBeStale() ? STALE : 0));
         record.body.writeVarint(read.placement());
         record.body.writeVarint(TimeLimits.microsLeft(read.deadlineNanos(), nowNanos));
         record.body.writeBytes(read.key().bytes());
@@ -80,10 +82,11 @@ public final class PackedCodec {
         long deadlineNanos = limits.deadline(body.readVarint(), nowNanos);
         try {
             PackedCall call = switch (kind) {
-                case READ, LOCAL_READ ->
+                case READ, LOCAL_READ, READ | STALE, LOCAL_READ | STALE ->
                     new PackedCall.OfRead(
                             new Requests.Read(
-                                    placement, new Key(body.readBytes()), deadlineNanos, Row.EMPTY, kind == LOCAL_READ),
+                                    placement, new Key(body.readBytes()), deadlineNanos, Row.EMPTY,
+                                    (kind & ~STALE) == LOCAL_READ, (kind & STALE) != 0),
                             HeldValues.read(body));
                 case APPLY, RANKED_APPLY, APPLY | WITH_EPOCH, RANKED_APPLY | WITH_EPOCH -> {
                     String requestId = requestId(body);

@@ -1,5 +1,9 @@
 package io.dotkv.storage.grpc.packed;
 
+import io.dotkv.storage.grpc.codec.StorageRequestCodec;
+import io.dotkv.storage.api.ScanRange;
+import java.util.Set;
+import io.dotkv.storage.api.ScanMode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -226,6 +230,24 @@ class PackedCodecTest {
                                     .mapToObj(index -> Map.entry(range.firstId() + index, range.confirmation()))))
                     .containsExactlyElementsOf(sent);
         });
+    }
+
+    @Test
+    void readsAndScansTellWhetherTheyMayBeStale() throws MalformedException {
+        for (int flags = 0; flags < 4; flags++) {
+            boolean isLocal = flags % 2 == 1;
+            var read = new Requests.Read(7, KEY, DEADLINE_NANOS, Row.EMPTY, isLocal, flags > 1);
+            var scan = new Requests.Scan(
+                    7, Bytes.EMPTY, Bytes.EMPTY, 1, Set.of(), 0, ScanRange.ALL, isLocal, ScanMode.MERGE, flags > 1);
+
+            var packed = (PackedCall.OfRead) PackedCodec.decodeCall(PackedCodec.encode(1, read, 0), LIMITS, 0);
+
+            assertThat(packed.request()).isEqualTo(read);
+            assertThat(StorageRequestCodec.decode(StorageRequestCodec.encode(read, 0), DEADLINE_NANOS))
+                    .isEqualTo(read);
+            assertThat(StorageRequestCodec.decode(StorageRequestCodec.encode(scan), 0))
+                    .isEqualTo(scan);
+        }
     }
 
     private static PackedRecord answer(Requests.Read read, Row row) throws MalformedException {
