@@ -19,7 +19,10 @@ final class BatchFlight {
     /** Those that may hold the batch, and so are told of its end. */
     final BitSet reached = new BitSet();
 
-    final BitSet applied = new BitSet();
+    /** Those that have no room for the batch. */
+final BitSet full = new BitSet();
+
+final BitSet applied = new BitSet();
     BatchQuorum quorum;
     /** An answer counts only if no fence has been doubted, and no placement has changed, since its call was sent. */
     int round;

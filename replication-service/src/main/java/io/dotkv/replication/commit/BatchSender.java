@@ -53,6 +53,7 @@ public final class BatchSender {
     private long committedNanos;
     private boolean isBusy;
     private boolean isLooking;
+private boolean looksSoon;
 
     /** What one storage has yet to hear or to confirm. */
     private static final class News {
@@ -146,6 +147,7 @@ public final class BatchSender {
             event.accept(port.clock().monotonicNanos());
             if (!isLooking && !isIdle()) {
                 isLooking = true;
+looksSoon = isBusy;
                 port.timers().run(() -> decide(this::look), isBusy ? NEWS_NANOS : IDLE_NANOS);
             }
             due = calls;
@@ -236,12 +238,17 @@ public final class BatchSender {
         if (replica != null) {
             calls.add(() -> port.unconfirmed(replica));
         }
-        if (outcome instanceof Outcome.Refused<BatchCall.Ack>(Refusal refusal)
-                && refusal.cause() == Refusal.Cause.EPOCH_ENDED) {
+        Refusal.Cause cause = outcome instanceof Outcome.Refused<BatchCall.Ack>(Refusal refusal) ? refusal.cause() : Refusal.Cause.NONE;
+flight.full.set(member, cause == Refusal.Cause.STORAGE_FULL);
+boolean lacksRoom = flight.full.get(member) && !flight.quorum.isReachedBy(each -> !flight.full.get(each) && recoveries.electorates().responds(each));
+if (lacksRoom) {
+calls.add(() -> ReplicaClient.onEnd(storage.call(new BatchCall.NoteFull(flight.batch.header().partitions().first(), nowNanos + CALL_NANOS)), _ -> {}));
+}
+if (lacksRoom || cause == Refusal.Cause.EPOCH_ENDED) {
             if (flight.phase == Phase.PROPOSED) {
                 giveUp(flight);
             }
-            calls.add(() -> recoveries.outbid(flight.batch.header()));
+            calls.add(() -> recoveries.refused(flight.batch.header()));
         }
     }
 
@@ -291,7 +298,7 @@ public final class BatchSender {
             its.committed.add(flight.batch.id());
             its.unsentNanos = its.hasUnsentCommit ? its.unsentNanos : nowNanos;
             its.hasUnsentCommit = true;
-            if (member == flight.home() || !isBusy) {
+            if (member == flight.home() || !isBusy || !looksSoon) {
                 send(recoveries.electorates().topology(), member, null, false, nowNanos);
             }
         }

@@ -96,8 +96,8 @@ private int failures;
         }
     }
 
-    /** A replica has promised a later term than that of an own batch, and takes none until the home has a new one. */
-    void outbid(BatchHeader batch) {
+    /** Replicas have refused an own batch for good, because they are full or have promised a later term. */
+void refused(BatchHeader batch) {
         scheduler.execute(() -> {
             if (Iterables.all(
                     batch.terms().entrySet(),

@@ -97,6 +97,12 @@ public sealed interface BatchCall<R> extends StorageCall.Timed<R> {
      */
     record Open(Term term, SortedMap<PartitionId, HomeEpoch> epochs, List<CallReceipt> receipts, long since, long deadlineNanos) implements BatchCall<Boolean> {}
 
+    /**
+     * Tells a home that too many replicas of a partition are full to commit a batch. For a while, it then refuses the
+     * commands that add data, so that deletes get batches of their own. The answer is always true.
+     */
+    record NoteFull(PartitionId partition, long deadlineNanos) implements BatchCall<Boolean> {}
+
     /** Asks for the batches that the storage holds. */
     record ListHeld(long deadlineNanos) implements BatchCall<List<HeldHeader>> {}
 

@@ -76,7 +76,11 @@ public final class BatchCalls {
                 home.open(state, it);
                 yield it.answeredBy(done(true));
             }
-            case BatchCall.ListHeld it -> it.answeredBy(done(held.report(_ -> true, false)));
+            case BatchCall.NoteFull it -> {
+home.noteFull(state.peersOf(it.partition()));
+yield it.answeredBy(done(true));
+}
+case BatchCall.ListHeld it -> it.answeredBy(done(held.report(_ -> true, false)));
             case BatchCall.CommitProgram it -> it.answeredBy(home.commit(state, it));
             case BatchCall.FindReceipt it -> it.answeredBy(home.find(state, it));
         };

@@ -1,5 +1,6 @@
 package io.dotkv.storage.commit;
 
+import java.util.concurrent.TimeUnit;
 import com.google.common.collect.Iterables;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.BatchCall;
@@ -37,11 +38,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Begins the batches of a home: for commands, for programs, and to cancel calls. Any thread. */
 public final class HomeBatches {
-    private final BatchPorts ports;
+    private static final long FULL_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+private final BatchPorts ports;
     private final BatchOutbox outbox;
     private final AtomicLong numbers = new AtomicLong();
     /** The tickets that have a receipt in a tentative batch. */
     private final Set<CallTicket> pending = ConcurrentHashMap.newKeySet();
+/** The sets of peers that have lately been too full for a batch. */
+private final Set<List<Integer>> fullPeers = ConcurrentHashMap.newKeySet();
 
     public HomeBatches(BatchPorts ports) {
         this.ports = ports;
@@ -78,7 +83,18 @@ public final class HomeBatches {
         return outbox.isDeserted();
     }
 
-    boolean hasTerm(Replica replica) {
+    void noteFull(List<Integer> peers) {
+if (fullPeers.add(peers)) {
+ports.timer().schedule(() -> fullPeers.remove(peers), FULL_NANOS);
+}
+}
+
+/** Whether the other replicas of a partition are believed to take a batch that adds data. */
+public boolean havePeersRoom(StorageState.Found found) {
+return fullPeers.isEmpty() || !fullPeers.contains(found.state().peersOf(found.replica().partition()));
+}
+
+boolean hasTerm(Replica replica) {
         return ports.held()
                 .termsOf(replica.partition())
                 .promised()

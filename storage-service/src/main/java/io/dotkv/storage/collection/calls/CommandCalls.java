@@ -173,7 +173,7 @@ public final class CommandCalls {
                 state, request, request.requests().getFirst().key())) {
             case StorageState.NotTaken(Refusal refusal) -> CompletableFuture.completedFuture(Outcome.refused(refusal));
             case StorageState.Found found -> {
-                CommandTask task = new CommandTask(found, request, shared, hasRoom.getAsBoolean());
+                CommandTask task = new CommandTask(found, request, shared, hasRoom.getAsBoolean() && shared.batches().havePeersRoom(found));
                 if (readers.fetches().areInUse()) {
                     readers.fetches().submit(task, needsOf(request), state::partitionOf, task::submit);
                 } else {

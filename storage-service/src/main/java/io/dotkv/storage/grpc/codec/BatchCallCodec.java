@@ -37,7 +37,8 @@ public final class BatchCallCodec {
             case BatchCall.Undo it ->
                 request.setUndo(UndoBatches.newBuilder().addAllBatches(Lists.transform(it.ids(), BatchCodec::encode)));
             case BatchCall.Open it -> request.setOpen(RecoveryCodec.encode(it));
-            case BatchCall.ListHeld _ -> request.setListHeld(ListHeldBatches.getDefaultInstance());
+            case BatchCall.NoteFull it -> request.setNoteFull(it.partition().number());
+case BatchCall.ListHeld _ -> request.setListHeld(ListHeldBatches.getDefaultInstance());
             case BatchCall.CommitProgram it ->
                 request.setPlacement(it.placement()).setSealProgram(encode(it));
             case BatchCall.FindReceipt it ->
@@ -82,7 +83,8 @@ public final class BatchCallCodec {
                         response::setUndone);
             case OPEN ->
                 new ReceivedCall<>(RecoveryCodec.decode(request.getOpen(), deadlineNanos), response::setOpened);
-            case LIST_HELD ->
+            case NOTE_FULL -> new ReceivedCall<>(new BatchCall.NoteFull(StorageRequestCodec.partition(request.getNoteFull()), deadlineNanos), response::setNoted);
+case LIST_HELD ->
                 new ReceivedCall<>(
                         new BatchCall.ListHeld(deadlineNanos),
                         held -> response.setHeld(
@@ -109,7 +111,8 @@ public final class BatchCallCodec {
             case BatchCall.Accept it
             when response.hasAccepted() -> it.answeredWith(RecoveryCodec.decode(response.getAccepted()));
             case BatchCall.Undo it when response.hasUndone() -> it.answeredWith(response.getUndone());
-            case BatchCall.Open it when response.hasOpened() -> it.answeredWith(response.getOpened());
+            case BatchCall.NoteFull it when response.hasNoted() -> it.answeredWith(response.getNoted());
+case BatchCall.Open it when response.hasOpened() -> it.answeredWith(response.getOpened());
             case BatchCall.ListHeld it
             when response.hasHeld() ->
                 it.answeredWith(AlgebraCodec.decodeAll(response.getHeld().getBatchesList(), BatchCodec::decode));
