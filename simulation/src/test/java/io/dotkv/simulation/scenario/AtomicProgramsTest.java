@@ -17,14 +17,15 @@ import io.dotkv.redis.database.Database;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.StagedWrites;
+import io.dotkv.simulation.BatchFaults;
 import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
 import io.dotkv.simulation.TamperedStorage;
 import io.dotkv.simulation.machine.FaultHooks;
 import io.dotkv.simulation.machine.SimulatedDisk;
-import io.dotkv.storage.api.Confirmation;
+import io.dotkv.storage.api.BatchCall;
+import io.dotkv.storage.api.CommandBatch;
 import io.dotkv.storage.api.HomeCall;
-import io.dotkv.storage.api.HomeEpoch;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PackedWrites;
 import io.dotkv.storage.api.PullMessage;
@@ -32,6 +33,7 @@ import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.StorageCall;
+import io.dotkv.storage.api.Term;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.ForwardingEngine;
 import io.dotkv.storage.local.StorageSettings;
@@ -68,18 +70,14 @@ class AtomicProgramsTest {
         NOTHING,
         /** The entries of the rollback log do not reach the disk. */
         NO_ROLLBACK_LOG,
-        /** The home does not hold a program back until a second replica has it. */
-        NO_HOLDING_BACK,
-        /** A committed program is never undone. */
+        /** A batch counts as held by the replicas that have not got it. */
         FINAL_AT_ONCE,
-        /** A tentative program travels without its epoch. */
-        NO_EPOCH,
-        /** The home keeps its own rows, although another replica has the events. */
-        NO_ADOPTION,
-        /** A program is undone if the answers decide nothing. */
+        /** A late batch passes for one of the newest term. */
+        NO_TERM,
+        /** A recovery believes a replica that has lost its disk. */
         VOID_IN_DOUBT,
-        /** Nobody sends a program that its coordinator has left. */
-        NO_RESEND,
+        /** Nobody recovers a batch that its home has given up. */
+        NO_RECOVERY,
         /** A replica gets the writes of a program one by one. */
         NOT_PACKED,
         /** The joined deltas of a program no longer name the values that they replace. */
@@ -89,9 +87,10 @@ class AtomicProgramsTest {
     }
 
     private Planted planted = Planted.NOTHING;
-    private boolean losesPackedCalls;
+    private boolean losesBatches;
+    private boolean losesNews;
     private boolean isN3Deaf;
-    private final List<Requests.ApplyAll> lostCalls = new ArrayList<>();
+    private final List<CommandBatch> lostBatches = new ArrayList<>();
     private boolean homeLacksElements;
 
     /** How many more syncs reach a disk. */
@@ -118,7 +117,8 @@ class AtomicProgramsTest {
 
                     @Override
                     public Storage client(NodeId caller, NodeId node, Storage real) {
-                        return caller.equals(node) ? own(real) : remote(node, real);
+                        Storage storage = believed(real);
+                        return caller.equals(node) ? own(storage) : BatchFaults.withoutNews(remote(node, storage), () -> losesNews);
                     }
                 }));
         KEYS.forEach(c::commanded);
@@ -169,21 +169,18 @@ class AtomicProgramsTest {
         return rest;
     }
 
-    private HomeCall.Decide misjudged(HomeCall.Decide call) {
-        if (planted == Planted.NO_ADOPTION && call.decision() == HomeCall.Decision.ADOPT) {
-            return new HomeCall.Decide(call.placement(), call.program(), HomeCall.Decision.KEEP, call.deadlineNanos());
-        }
-        return planted == Planted.VOID_IN_DOUBT && call.decision() == HomeCall.Decision.KEEP
-                ? new HomeCall.Decide(call.placement(), call.program(), HomeCall.Decision.UNDO, call.deadlineNanos())
-                : call;
+    private Storage believed(Storage real) {
+        return new TamperedStorage(real).on(BatchCall.Prepare.class, call -> real.call(call)
+                .thenApply(outcome -> outcome.map(its -> planted == Planted.VOID_IN_DOUBT
+                        ? new BatchCall.Prepared(its.fence(), its.highest(), its.accepted(), call.partitions(), its.held())
+                        : its)));
     }
 
     private Storage own(Storage real) {
         return new TamperedStorage(real)
-                .on(HomeCall.Decide.class, call -> real.call(misjudged(call)))
                 .on(
-                        HomeCall.ListUnreplicated.class,
-                        call -> planted == Planted.NO_RESEND
+                        BatchCall.ListHeld.class,
+                        call -> planted == Planted.NO_RECOVERY
                                 ? CompletableFuture.completedFuture(Outcome.done(List.of()))
                                 : real.call(call))
                 .on(Requests.Execute.class, call -> {
@@ -196,17 +193,7 @@ class AtomicProgramsTest {
                                     Outcome.refused(new Refusal(Refusal.Reason.NOT_VOTING, 0, "it lacks elements")
                                             .because(Refusal.Cause.MAY_LACK_ELEMENTS)))
                             : real.call(call);
-                })
-                .on(
-                        HomeCall.Commit.class,
-                        call -> real.call(new HomeCall.Commit(
-                                call.placement(),
-                                call.holder(),
-                                call.program(),
-                                call.writes(),
-                                call.holdsBack() && planted != Planted.NO_HOLDING_BACK,
-                                planted == Planted.FINAL_AT_ONCE ? HomeEpoch.NONE : call.epoch(),
-                                call.deadlineNanos())));
+                });
     }
 
     private Storage remote(NodeId node, Storage real) {
@@ -214,15 +201,13 @@ class AtomicProgramsTest {
             @Override
             public <R> CompletionStage<Outcome<R>> call(StorageCall<R> call) {
                 remoteCalls += call instanceof Requests.Apply
-                                || call instanceof Requests.ApplyAll
+                                || call instanceof BatchCall
                                 || call instanceof Requests.Execute
                                 || call instanceof HomeCall
                         ? 1
                         : 0;
-                if (call instanceof Requests.ApplyAll packed) {
-                    return isN3Deaf && node.name().equals("n3")
-                            ? CompletableFuture.completedFuture(Outcome.unknown("it was lost"))
-                            : packed.answeredBy(applyAll(packed, real));
+                if (call instanceof BatchCall.Replicate sent) {
+                    return isN3Deaf && node.name().equals("n3") ? BatchFaults.lost() : sent.answeredBy(replicate(sent, real));
                 }
                 applies += call instanceof Requests.Apply ? 1 : 0;
                 return real.call(call);
@@ -242,25 +227,31 @@ class AtomicProgramsTest {
         };
     }
 
-    private CompletionStage<Outcome<Confirmation>> applyAll(Requests.ApplyAll call, Storage real) {
+    private CompletionStage<Outcome<BatchCall.Ack>> replicate(BatchCall.Replicate call, Storage real) {
+        CommandBatch batch = call.batch();
+        if (batch == null) {
+            return real.call(call);
+        }
         applies++;
-        deltas += call.writes().all().size();
+        deltas += batch.writes().size();
         if (planted == Planted.NOT_PACKED) {
             var _ = real.call(
-                    new Requests.Apply(call.placement(), call.writes().first().delta(), "", call.deadlineNanos()));
+                    new Requests.Apply(call.placement(), batch.writes().getFirst().delta(), "", call.deadlineNanos()));
         }
         if (planted == Planted.JOIN_LOSES_CONTEXTS) {
-            List<PackedWrites.Write> bare = call.writes().all().stream()
+            List<PackedWrites.Write> bare = batch.writes().stream()
                     .map(PackedWrites.Write::delta)
                     .map(delta -> new Delta(delta.key(), delta.leaves(), DotSet.of(delta.events()), delta.events()))
                     .map(delta -> new PackedWrites.Write(delta, ""))
                     .toList();
-            return real.call(new Requests.ApplyAll(call.placement(), new PackedWrites(bare), call.deadlineNanos()));
+            return real.call(BatchFaults.carrying(call, new CommandBatch(
+                    batch.id(), batch.header().terms(), batch.placement(), new PackedWrites(bare), batch.receipts())));
         }
-        if (losesPackedCalls) {
-            lostCalls.add(call);
+        if (losesBatches) {
+            lostBatches.add(batch);
+            return planted == Planted.FINAL_AT_ONCE ? BatchFaults.acknowledged(call) : BatchFaults.lost();
         }
-        return losesPackedCalls ? CompletableFuture.completedFuture(Outcome.unknown("it was lost")) : real.call(call);
+        return real.call(call);
     }
 
     @Test
@@ -339,11 +330,11 @@ class AtomicProgramsTest {
     }
 
     @Test
-    void aPipelineOfAnotherNodeIsOneCallToEachOtherReplicaAndOneReportToTheHome() {
+    void aPipelineOfAnotherNodeIsOneCallToTheHomeAndOneBatch() {
         start(SimulatedCluster.Setup.of(3));
         takeLease("n2");
         ProgramClient client = client("n2");
-        syncs = remoteCalls = 0;
+        syncs = applies = remoteCalls = 0;
 
         List<Reply> replies = c.await(client.pipeline(Stream.of(List.of("get a"), each("incr KEY"), each("get KEY"))
                 .flatMap(List::stream)
@@ -351,7 +342,8 @@ class AtomicProgramsTest {
         c.pass(5 * MILLI);
 
         assertThat(replies.subList(1 + KEYS.size(), replies.size())).containsOnly(Reply.text("1"));
-        assertThat(remoteCalls).isEqualTo(3);
+        assertThat(applies).isEqualTo(2);
+        assertThat(remoteCalls).as("with the news of the commit").isEqualTo(5);
         assertThat(syncs).isEqualTo(3);
     }
 
@@ -374,6 +366,7 @@ class AtomicProgramsTest {
     void theJoinedDeltasOfAScriptDoWhatItsWritesDid(Planted fault) {
         start(SimulatedCluster.Setup.of(3));
         run("n1", each("set KEY old"));
+        c.pass(200 * MILLI);
         planted = fault;
 
         c.await(client("n1")
@@ -408,11 +401,11 @@ class AtomicProgramsTest {
     void aReadAtTheHomeWaitsForAWriteThatOtherReplicasShowAlready() {
         start(SimulatedCluster.Setup.of(3));
         run("n1", List.of("set a old"));
+        c.pass(200 * MILLI);
         c.node("n1").machine().disk().slowDown(500 * MILLI);
-        CompletableFuture<?> write = client("n1").pipeline(List.of("set a new")).toCompletableFuture();
+        var _ = client("n1").pipeline(List.of("set a new"));
         c.pass(20 * MILLI);
         assertThat(c.node("n2").has("a")).containsExactly("new");
-        assertThat(write).isNotDone();
 
         assertThat(run("n1", List.of("get a"))).containsExactly(Reply.text("new"));
     }
@@ -490,13 +483,13 @@ class AtomicProgramsTest {
                         "xadd f 2-1 x z",
                         "sadd g " + many));
         if (isCommitted) {
-            losesPackedCalls = true;
+            losesBatches = true;
             script.commit();
         }
         c.node(coordinator).kill();
         if (isCommitted) {
             takeLease("n2");
-            losesPackedCalls = false;
+            losesBatches = false;
         }
         c.node(coordinator).start();
         c.pass(10 * SECOND);
@@ -508,14 +501,14 @@ class AtomicProgramsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NOTHING", "NO_HOLDING_BACK", "NOT_PACKED"})
+    @EnumSource(names = {"NOTHING", "FINAL_AT_ONCE", "NOT_PACKED"})
     void noPartOfAScriptLeavesTheHomeBeforeASecondReplicaHasAllOfIt(Planted fault) {
         start(SimulatedCluster.Setup.of(3).withDataLoss());
         run("n1", each("set KEY 0"));
         planted = fault;
-        losesPackedCalls = true;
+        losesBatches = true;
         onlyPartition = c.partitionOf("a");
-        assertThat(paused("n1", each("incr KEY")).finish()).asString().contains("UNKNOWN");
+        assertThat(paused("n1", each("incr KEY")).finish() instanceof Reply.Failed).isEqualTo(fault == Planted.NOTHING);
         var _ = client("n1").pipeline(List.of("incr b"));
         var _ = c.node("n1")
                 .replication()
@@ -556,20 +549,23 @@ class AtomicProgramsTest {
     /** The next home draws the same number, and deletes a value that the script has deleted too. */
     private void leaveAScriptAtTheHome(String failure) {
         run("n1", List.of("set b old", "set c old"));
-        losesPackedCalls = true;
+        losesBatches = true;
         paused("n1", List.of("incr a", "set b new", "del c")).commit();
+        c.pass(2 * MILLI);
         if (failure.equals("kill")) {
             c.node("n1").kill();
         } else {
             c.cut("n1", "n2", "n3");
+            // Otherwise its node would run the script again.
+            c.pass(6 * SECOND);
         }
         assertThat(run("n2", List.of("incr a"))).containsExactly(Reply.of(1));
-        losesPackedCalls = false;
+        losesBatches = false;
         run("n2", List.of("del c"));
     }
 
     @ParameterizedTest
-    @CsvSource({"true, NOTHING", "false, NOTHING", "false, NO_EPOCH"})
+    @CsvSource({"true, NOTHING", "false, NOTHING", "false, NO_TERM"})
     void aLateCopyOfAVoidScriptIsNotTakenByARestartedReplica(boolean isUndone, Planted fault) {
         start(SimulatedCluster.Setup.of(3));
         leaveAScriptAtTheHome("cut");
@@ -579,22 +575,23 @@ class AtomicProgramsTest {
         }
         c.node("n3").restart(_ -> {});
         c.pass(5 * SECOND);
-        Requests.ApplyAll late = lostCalls.getFirst();
-        HomeEpoch epoch = fault == Planted.NOTHING ? late.epoch() : HomeEpoch.NONE;
+        CommandBatch late = fault == Planted.NOTHING ? lostBatches.getFirst() : lostBatches.getFirst().in(new Term(99, 1));
 
         for (ScriptedNode node : c.nodes().subList(isUndone ? 0 : 1, 3)) {
             var _ = c.await(node.machine()
                     .storage()
-                    .call(new Requests.ApplyAll(late.placement(), late.writes(), node.deadlineNanos(), epoch)));
-
-            assertThat(node.has("b")).containsExactly(fault == Planted.NOTHING ? "old" : "new");
+                    .call(new BatchCall.Replicate(late.placement(), late, List.of(), List.of(), false, node.deadlineNanos())));
         }
+        c.pass(5 * SECOND);
+
+        assertThat(c.nodes().subList(isUndone ? 0 : 1, 3))
+                .map(node -> node.has("b"))
+                .containsOnly(List.of(fault == Planted.NOTHING ? "old" : "new"));
     }
 
     @ParameterizedTest
-    @CsvSource({"kill, NOTHING", "cut, NOTHING", "kill, NO_ADOPTION"})
-    void anOlderDiskOnWhichAVoidScriptIsStillTentativeDeletesNothing(String failure, Planted fault) {
-        planted = fault;
+    @ValueSource(strings = {"kill", "cut"})
+    void anOlderDiskOnWhichAVoidScriptIsStillTentativeDeletesNothing(String failure) {
         start(SimulatedCluster.Setup.of(3).withDataLoss());
         leaveAScriptAtTheHome(failure);
         SimulatedDisk.Copy copy = c.node("n1").machine().disk().copy();
@@ -605,15 +602,10 @@ class AtomicProgramsTest {
 
         c.node("n1").restart(disk -> disk.putBack(copy));
         c.pass(5 * SECOND);
-        if (fault == Planted.NOTHING) {
-            c.settle();
-            c.assertEverywhere("b", "old");
-            c.assertEverywhere("c");
-            c.close();
-        } else {
-            c.pass(10 * SECOND);
-            assertKeptOnlyWithout(fault, "b", "old");
-        }
+        c.settle();
+        c.assertEverywhere("b", "old");
+        c.assertEverywhere("c");
+        c.close();
     }
 
     @ParameterizedTest
@@ -628,14 +620,14 @@ class AtomicProgramsTest {
                 .name();
         String other = home.equals("n1") ? "n2" : "n1";
         run(other, List.of("rpush a old"));
-        losesPackedCalls = true;
+        losesBatches = true;
         Paused script = paused(home, List.of("lpop a", "rpush a x", "rpush a y"));
         if (isCommitted) {
             script.commit();
         }
         c.node(home).kill();
         takeLease(other);
-        losesPackedCalls = false;
+        losesBatches = false;
         c.node(home).start();
         c.pass(10 * SECOND);
         c.settle();
@@ -662,17 +654,17 @@ class AtomicProgramsTest {
     }
 
     @Test
-    void aScriptStaysWholeIfAReplicaCannotSayThatItLacksIt() {
+    void aVoidScriptStaysVoidIfOnlyOneReplicaCanSaySo() {
         start(SimulatedCluster.Setup.of(3));
         leaveAScriptAtTheHome("kill");
         c.node("n3").kill();
         c.node("n1").start();
         c.pass(8 * SECOND);
 
-        assertThat(run("n2", List.of("get a", "get b"))).containsExactly(Reply.text("2"), Reply.text("new"));
+        assertThat(run("n2", List.of("get a", "get b"))).containsExactly(Reply.text("1"), Reply.text("old"));
     }
 
-    /** The crash leaves the record of the script, and the only replica that has confirmed the script loses it. */
+    /** The crash leaves only the batch of the script, and the only other replica that holds it loses it. */
     @ParameterizedTest
     @EnumSource(names = {"NOTHING", "VOID_IN_DOUBT"})
     void anAcknowledgedScriptIsNotVoidAfterALostDisk(Planted fault) {
@@ -681,9 +673,12 @@ class AtomicProgramsTest {
         c.cut("n3", "n1", "n2");
         // A cut alone would only delay the script.
         isN3Deaf = true;
-        assertThat(paused("n1", each("set KEY new")).finish()).isEqualTo(Reply.OK);
+        Paused script = paused("n1", each("set KEY new"));
+        syncsLeft = 2;
+        assertThat(script.finish()).isEqualTo(Reply.OK);
         isN3Deaf = false;
         c.node("n1").kill();
+        syncsLeft = Integer.MAX_VALUE;
         c.node("n2").kill();
         c.node("n2").machine().disk().lose();
         c.heal();
@@ -692,22 +687,24 @@ class AtomicProgramsTest {
         takeLease("n3");
         assertThat(c.node("n3").has("a")).isEmpty();
         planted = fault;
-        losesPackedCalls = true;
+        losesBatches = true;
         c.node("n1").start();
         c.pass(8 * SECOND);
-        losesPackedCalls = false;
+        losesBatches = false;
         c.settle();
 
         KEYS.forEach(key -> assertKeptOnlyWithout(fault, key, "new"));
     }
 
     @Test
-    void aHomeThatRestartsSendsItsLastScriptAgain() {
+    void theLastScriptOfAHomeThatRestartsReachesAllReplicas() {
         start(SimulatedCluster.Setup.of(3).withDataLoss());
-        losesPackedCalls = true;
-        assertThat(paused("n1", each("set KEY new")).finish()).asString().contains("UNKNOWN");
+        losesNews = true;
+        isN3Deaf = true;
+        assertThat(paused("n1", each("set KEY new")).finish()).isEqualTo(Reply.OK);
         c.node("n1").kill();
-        losesPackedCalls = false;
+        losesNews = false;
+        isN3Deaf = false;
         onlyPartition = c.partitionOf("a");
         c.node("n1").start();
         c.pass(5 * SECOND);
@@ -716,8 +713,8 @@ class AtomicProgramsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NOTHING", "NO_RESEND"})
-    void aHomeThatLeavesKeepsItsPartitionUntilItHasSentItsLastScript(Planted fault) {
+    @EnumSource(names = {"NOTHING", "NO_RECOVERY"})
+    void aHomeThatLeavesKeepsItsPartitionUntilItsLastScriptIsApplied(Planted fault) {
         start(SimulatedCluster.Setup.of(4));
         planted = fault;
         ScriptedNode home = c.node(c.node("n1")
@@ -726,20 +723,18 @@ class AtomicProgramsTest {
                 .hostOf(Consistency.DEFAULT, 0, List.of(Bytes.utf8("a")))
                 .orElseThrow()
                 .name());
-        losesPackedCalls = true;
+        losesNews = true;
         assertThat(paused(home.name(), List.of("rpush a x", "rpush a y")).finish())
-                .asString()
-                .contains("UNKNOWN");
+                .isEqualTo(Reply.OK);
 
         c.await(home.machine().endpoint().services().members().leaveForGood(false));
         c.pass(20 * SECOND);
         assertThat(c.holdersOf("a")).contains(home.name());
-        losesPackedCalls = false;
+        losesNews = false;
         c.pass(30 * SECOND);
 
-        assertThat(run(c.holdersOf("a").getFirst(), List.of("llen a")).contains(Reply.of(2)))
-                .isEqualTo(fault == Planted.NOTHING);
         assertThat(home.machine().departure().isPresent()).isEqualTo(fault == Planted.NOTHING);
+        assertThat(run(c.holdersOf("a").getFirst(), List.of("llen a"))).containsExactly(Reply.of(2));
     }
 
     @Test
@@ -891,10 +886,10 @@ class AtomicProgramsTest {
                             }));
         }
 
-        /** Returns when the home has committed the script, and its first call to a replica is lost. */
+        /** Returns when the home has sealed the script, and its first call to a replica is lost. */
         void commit() {
             computed.complete(Reply.OK);
-            c.passUntil(() -> !lostCalls.isEmpty());
+            c.passUntil(() -> !lostBatches.isEmpty());
         }
 
         Reply finish() {

@@ -24,10 +24,10 @@ import io.dotkv.replication.api.Evictions;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.RunCommands;
+import io.dotkv.simulation.BatchFaults;
 import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
 import io.dotkv.simulation.TamperedCluster;
-import io.dotkv.simulation.TamperedStorage;
 import io.dotkv.simulation.machine.FaultHooks;
 import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.Outcome;
@@ -82,7 +82,7 @@ class EvictionTest {
 
                 @Override
                 public Storage storage(NodeId node, Storage real) {
-                    return new TamperedStorage(real)
+                    return BatchFaults.losing(real, () -> node.name().equals(deaf))
                             .on(Requests.Apply.class, call -> node.name().equals(deaf) ? lost() : real.call(call))
                             .on(Requests.ApplyAll.class, call -> node.name().equals(deaf) ? lost() : real.call(call))
                             .on(Requests.Absorb.class, call -> node.name().equals(deaf) ? lost() : real.call(call))
@@ -218,6 +218,7 @@ class EvictionTest {
     @Test
     void aReplicaEvictsNoKeyThatItHasNotChosen() {
         fill(CACHE, "k", 1, "");
+        c.pass(SECOND);
         RowPage.KeyedRow row = n1.rows(DatabaseKeys.PREFIX).getFirst();
         c.done(begin(
                 n1,

@@ -5,7 +5,6 @@ import static io.dotkv.simulation.SimulatedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Lists;
-import com.google.common.collect.Sets;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Executed;
@@ -20,12 +19,14 @@ import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.ProgramEpochs;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.RunCommands;
-import io.dotkv.simulation.PrivateEpochs;
+import io.dotkv.simulation.BatchFaults;
 import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
 import io.dotkv.simulation.TamperedStorage;
 import io.dotkv.simulation.machine.FaultHooks;
-import io.dotkv.storage.api.Confirmation;
+import io.dotkv.storage.api.BatchCall;
+import io.dotkv.storage.api.CallReceipt;
+import io.dotkv.storage.api.CommandBatch;
 import io.dotkv.storage.api.EpochRequest;
 import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.HomeEpoch;
@@ -62,15 +63,13 @@ class FenceTest {
     /** A rule that is broken, which the test of that rule has to notice. */
     enum Planted {
         NOTHING,
-        /** The epochs of one coordinator bind nobody else. */
-        NO_EPOCHS,
         /** Replicas grant leases, but do not keep them. */
         NO_LEASES,
-        /** A reply does not wait for the writes that its command has seen. */
-        NO_WAIT_FOR_SEEN,
+        /** A batch counts as held by the replicas that have lost or refused it. */
+        NO_MAJORITY,
         /** All replicas seem to have the same events. */
         NO_CATCH_UP,
-        /** A home runs the commands of any epoch, and does not settle retries first. */
+        /** A home answers the reads of any epoch. */
         NO_GATE,
         /** A storage that stops does not say so. */
         NO_HANDOVER,
@@ -78,16 +77,12 @@ class FenceTest {
         ENDLESS_LEASE,
         /** The same only for the answers of n3, as if that node had read its promise from an old disk. */
         OLD_PROMISE,
-        /** Replicas take the deltas of any epoch. */
-        UNFENCED_DELTAS,
         /** A program forgets the epochs of its earlier commands. */
         FORGOTTEN_EPOCHS,
-        /** A command at n1 gets its time only after its wait. */
-        LATE_TIME,
         /** A replica that is too busy to answer a poll is taken for gone. */
         SLOW_IS_GONE,
-        /** A home is not told that the former one may have run the command. */
-        UNMARKED_REPEAT
+        /** A new home gets no receipts. */
+        NO_RECEIPTS
     }
 
     private Planted planted = Planted.NOTHING;
@@ -103,7 +98,7 @@ class FenceTest {
     private int polls;
     private long runs;
     private long longestNanos;
-    private final List<Requests.Apply> deltas = new ArrayList<>();
+    private final List<CommandBatch> batches = new ArrayList<>();
     private final List<Reply> replies = new ArrayList<>();
     private final Set<String> drawing = new TreeSet<>();
     private final Map<String, Outcome<HomeCall.PollAnswer>> answersToN1 = new TreeMap<>();
@@ -116,7 +111,7 @@ class FenceTest {
         c = SimulatedCluster.of(setup.with(new FaultHooks() {
             @Override
             public Storage client(NodeId caller, NodeId node, Storage real) {
-                Storage tampered = tampered(node.name(), misinformed(node.name(), slowed(node.name(), real)));
+                Storage tampered = tampered(node.name(), misinformed(slowed(node.name(), real)));
                 return new TamperedStorage(tampered)
                         .on(
                                 HomeCall.Poll.class,
@@ -155,24 +150,8 @@ class FenceTest {
         });
     }
 
-    private static Requests.Execute unmarked(Requests.Execute call) {
-        Requests.Execute.Mode mode = call.mode();
-        Set<Requests.Execute.Option> options =
-                Sets.difference(mode.options(), Set.of(Requests.Execute.Option.HAS_ASKED));
-        return new Requests.Execute(
-                call.placement(),
-                call.requests(),
-                call.id(),
-                call.holder(),
-                call.instantMillis(),
-                new Requests.Execute.Mode(mode.retries(), mode.durability(), options, mode.epoch()),
-                call.deadlineNanos(),
-                call.onStaged(),
-                call.ticket());
-    }
-
-    /** Plants the faults that only change, delay or leave out a call. */
-    private Storage misinformed(String node, Storage real) {
+    /** Plants the faults that only leave out a call. */
+    private Storage misinformed(Storage real) {
         return new TamperedStorage(real)
                 .on(
                         HomeCall.PrepareStop.class,
@@ -180,36 +159,24 @@ class FenceTest {
                                 ? CompletableFuture.completedFuture(Outcome.done(List.of()))
                                 : real.call(call))
                 .on(
-                        Requests.Apply.class,
-                        call -> real.call(
-                                planted == Planted.UNFENCED_DELTAS
-                                        ? new Requests.Apply(
-                                                call.placement(), call.delta(), call.requestId(), call.deadlineNanos())
-                                        : call))
-                .on(
-                        Requests.Execute.class,
-                        call -> planted == Planted.LATE_TIME && node.equals("n1")
-                                ? CompletableFuture.supplyAsync(
-                                                () -> call,
-                                                task -> c.node(node)
-                                                        .machine()
-                                                        .endpoint()
-                                                        .scheduler()
-                                                        .schedule(task, 3 * SECOND))
-                                        .thenCompose(real::call)
-                                : real.call(planted == Planted.UNMARKED_REPEAT ? unmarked(call) : call));
+                        BatchCall.FindReceipt.class,
+                        call -> planted == Planted.NO_RECEIPTS
+                                ? CompletableFuture.completedFuture(Outcome.done(CallReceipt.cancelled(call.ticket())))
+                                : real.call(call));
     }
 
     private Storage tampered(String node, Storage real) {
-        Storage inner = new TamperedStorage(real)
-                .on(
-                        HomeCall.AwaitConfirmed.class,
-                        call -> planted == Planted.NO_WAIT_FOR_SEEN
-                                ? CompletableFuture.completedFuture(Outcome.done(true))
-                                : real.call(call))
+        Storage lossy = BatchFaults.losing(real, () -> node.equals(deaf) || losesDeltas);
+        return new TamperedStorage(lossy)
+                .on(BatchCall.Replicate.class, call -> {
+                    Stream.ofNullable(call.batch()).forEach(batches::add);
+                    return planted == Planted.NO_MAJORITY
+                            ? lossy.call(call).thenCompose(_ -> BatchFaults.acknowledged(call))
+                            : lossy.call(call);
+                })
                 .on(HomeCall.Poll.class, call -> {
                     polls++;
-                    return real.call(planted == Planted.NO_LEASES ? withoutLeases(call) : call);
+                    return real.call(planted == Planted.NO_LEASES ? withoutLeases(call, node) : call);
                 })
                 .on(
                         Requests.Clocks.class,
@@ -227,14 +194,14 @@ class FenceTest {
                 .on(
                         Requests.Execute.class,
                         call -> real.call(
-                                planted == Planted.NO_GATE
+                                planted == Planted.NO_GATE && !call.requests().getFirst().writes()
                                         ? new Requests.Execute(
                                                 call.placement(),
                                                 call.requests(),
                                                 call.id(),
                                                 call.holder(),
                                                 0,
-                                                call.mode().in(HomeEpoch.NONE),
+                                                new Requests.Execute.Mode(call.mode().retries(), call.mode().durability()),
                                                 call.deadlineNanos())
                                         : call))
                 .on(
@@ -242,21 +209,16 @@ class FenceTest {
                         call -> node.equals(deaf) || losesDeltas
                                 ? CompletableFuture.completedFuture(Outcome.done(0))
                                 : real.call(call))
-                .on(Requests.Apply.class, call -> {
-                    deltas.add(call);
-                    return node.equals(deaf) || losesDeltas
-                            ? CompletableFuture.completedFuture(Outcome.unknown("it was lost"))
-                            : real.call(call);
-                });
-        return planted == Planted.NO_EPOCHS ? PrivateEpochs.at(inner) : inner;
+                .on(Requests.Apply.class, call -> node.equals(deaf) || losesDeltas ? BatchFaults.lost() : real.call(call));
     }
 
-    private static HomeCall.Poll withoutLeases(HomeCall.Poll call) {
+    /** The home itself gets the request, which also begins its recovery. */
+    private HomeCall.Poll withoutLeases(HomeCall.Poll call, String node) {
         return new HomeCall.Poll(
                 call.placement(),
                 Lists.transform(
                         call.requests(),
-                        each -> each.action() == EpochRequest.Action.LEASE
+                        each -> each.action() == EpochRequest.Action.LEASE && !each.expected().isNone() && !nameOf(each.expected().home()).equals(node)
                                 ? new EpochRequest(each.partition(), each.action(), HomeEpoch.NONE)
                                 : each),
                 call.avoided(),
@@ -276,9 +238,9 @@ class FenceTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"3,NOTHING", "5,NOTHING", "3,NO_EPOCHS"})
-    void aPartialCutGivesNoNumberTwiceAndAllNodesGoOn(int nodes, Planted fault) {
-        start(SimulatedCluster.Setup.of(nodes), fault);
+    @ValueSource(ints = {3, 5})
+    void aPartialCutGivesNoNumberTwiceAndAllNodesGoOn(int nodes) {
+        start(nodes);
         String home = homeOfKey();
         drawThroughAllBut("");
 
@@ -290,7 +252,7 @@ class FenceTest {
                         .orElseThrow());
         c.pass(15 * SECOND);
 
-        assertThat(hasDuplicates()).isEqualTo(fault != Planted.NOTHING);
+        assertThat(hasDuplicates()).isFalse();
         assertThat(longestNanos).isLessThan(3 * SECOND);
         assertThat(c.node(home).replication().home().changes().handovers())
                 .isLessThanOrEqualTo(2 * SimulatedCluster.PARTITIONS);
@@ -372,6 +334,7 @@ class FenceTest {
         start(3);
         deaf = "n2";
         assertThat(run("n1", "incr")).isEqualTo(Reply.of(1));
+        c.pass(200 * MILLI);
         planted = fault;
 
         c.node("n1").kill();
@@ -395,16 +358,16 @@ class FenceTest {
     }
 
     @Test
-    void aPopAtAHomeThatHangsEndsWithTheTakeoverAndIsNotRepeated() {
+    void aPopAtAHomeThatHangsRunsOnceAtTheNextHome() {
         start(3);
         run("n2", "rpush a b");
         c.node("n1").pause(6 * SECOND);
         long beganNanos = c.nowNanos();
 
-        assertThat(run("n2", "lpop")).asString().contains("Unknown", "was replaced");
+        assertThat(run("n2", "lpop")).isEqualTo(Reply.text("a"));
         assertThat(c.nowNanos() - beganNanos).isLessThan(2 * SECOND);
         c.pass(6 * SECOND);
-        assertThat(run("n2", "llen")).isEqualTo(Reply.of(2));
+        assertThat(run("n2", "llen")).isEqualTo(Reply.of(1));
     }
 
     @ParameterizedTest
@@ -430,7 +393,7 @@ class FenceTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NOTHING", "UNFENCED_DELTAS"})
+    @EnumSource(names = {"NOTHING", "NO_MAJORITY"})
     void aHomeThatReliesOnAnEndedLeaseGetsNoWriteAcknowledged(Planted fault) {
         drawOneAndMissTheHome();
         hasN1StoodStill = true;
@@ -483,28 +446,24 @@ class FenceTest {
     }
 
     @Test
-    void aReplicaConfirmsNoDeltaOfAHomeThatWasReplaced() {
+    void aReplicaHoldsNoBatchOfAHomeThatWasReplaced() {
         start(3);
         run("n1", "incr");
-        Requests.Apply old = deltas.getLast();
+        CommandBatch old = batches.getLast();
         c.node("n1").kill();
         run("n2", "incr");
+        ScriptedNode replica = c.node("n3");
 
-        Outcome<Confirmation> outcome = c.await(c.node("n3")
-                .machine()
+        Outcome<BatchCall.Ack> outcome = c.await(replica.machine()
                 .storage()
-                .call(new Requests.Apply(
-                        old.placement(),
-                        old.delta(),
-                        old.requestId(),
-                        c.node("n3").deadlineNanos(),
-                        old.epoch())));
+                .call(new BatchCall.Replicate(
+                        old.placement(), old, List.of(), List.of(), false, replica.deadlineNanos())));
 
         assertThat(outcome.trouble()).contains("was replaced");
     }
 
     @ParameterizedTest
-    @CsvSource({"get, NOTHING", "set 2 nx, NOTHING", "get, NO_WAIT_FOR_SEEN", "set 2 nx, NO_WAIT_FOR_SEEN"})
+    @CsvSource({"get, NOTHING", "set 2 nx, NOTHING", "get, NO_MAJORITY", "set 2 nx, NO_MAJORITY"})
     void noReplyShowsAWriteThatOnlyTheHomeHas(String line, Planted fault) {
         start(SimulatedCluster.Setup.of(3), fault);
         leaveAtTheHome("n1", "set 1");
@@ -518,7 +477,7 @@ class FenceTest {
     }
 
     @Test
-    void aWriteWhoseCoordinatorHasFailedHoldsUpItsKeyOnlyUntilItIsPulled() {
+    void aWriteWhoseCoordinatorHasFailedIsCommittedByItsHome() {
         start(3);
         leaveAtTheHome("n3", "set 1");
         c.node("n3").kill();
@@ -526,14 +485,13 @@ class FenceTest {
         long beganNanos = c.nowNanos();
 
         assertThat(run("n2", "get")).isEqualTo(Reply.text("1"));
-        assertThat(c.node("n2").has("k")).containsExactly("1");
+        c.passUntil(() -> c.node("n2").has("k").equals(List.of("1")));
         assertThat(c.nowNanos() - beganNanos).isLessThan(SECOND);
     }
 
-    /** The delta of the second increment has the sum of both, but not the write id of the first. */
     @ParameterizedTest
-    @EnumSource(names = {"NOTHING", "UNMARKED_REPEAT"})
-    void anIncrementIsNotRepeatedIfALaterOneHasBroughtItsAmount(Planted fault) {
+    @EnumSource(names = {"NOTHING", "NO_RECEIPTS"})
+    void anIncrementWithoutAnAnswerGetsItsReplyFromTheNextHome(Planted fault) {
         start(SimulatedCluster.Setup.of(3), fault);
         run("n3", "get");
         run("n2", "get");
@@ -543,7 +501,7 @@ class FenceTest {
         assertThat(run("n3", "incr")).isEqualTo(Reply.of(2));
         c.node("n1").kill();
 
-        assertThat(c.await(first).toString().contains("Unknown")).isEqualTo(fault == Planted.NOTHING);
+        assertThat(c.await(first)).isEqualTo(Reply.of(fault == Planted.NOTHING ? 1 : 3));
         assertThat(run("n3", "incr")).isEqualTo(Reply.of(fault == Planted.NOTHING ? 3 : 4));
     }
 
@@ -581,10 +539,9 @@ class FenceTest {
         assertThat(read).endsWith(Reply.text(fault == Planted.NOTHING ? "2" : "1"));
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"NOTHING", "NO_GATE"})
-    void theFirstAttemptOfARepeatedIncrementIsNeverSeenBesideTheSecond(Planted fault) {
-        start(SimulatedCluster.Setup.of(3), fault);
+    @Test
+    void theFirstAttemptOfARepeatedIncrementIsNeverSeenBesideTheSecond() {
+        start(3);
         run("n2", "incr");
         c.cutOneWay("n1", "n2");
         c.cutOneWay("n1", "n3");
@@ -594,7 +551,10 @@ class FenceTest {
         c.heal();
         c.pass(4 * SECOND);
 
-        assertThat(hasDuplicates()).isEqualTo(fault != Planted.NOTHING);
+        assertThat(hasDuplicates()).isFalse();
+        drawing.clear();
+        c.pass(SECOND);
+        assertThat(run("n2", "incr")).isEqualTo(Reply.of(replies.size() + 3));
     }
 
     @Test
@@ -614,21 +574,15 @@ class FenceTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "set mine nx, NOTHING",
-        "set mine nx px 600000, NOTHING",
-        "setnx mine, NOTHING",
-        "set mine nx, UNMARKED_REPEAT"
-    })
-    void aLockThatOnlyTheFirstAttemptOfACommandHasWonNeverAppears(String line, Planted fault) {
-        start(SimulatedCluster.Setup.of(3), fault);
+    @ValueSource(strings = {"set mine nx", "set mine nx px 600000", "setnx mine"})
+    void aLockThatWaitsBehindAVoidDeleteNeverAppears(String line) {
+        start(3);
         run("n1", "set theirs");
         leaveAtTheHome("n1", "del");
         c.cutOneWay("n1", "n2");
         c.cutOneWay("n1", "n3");
         losesDeltas = false;
         assertThat(run("n2", line)).isIn(Reply.NIL, Reply.of(0));
-        assertThat(c.node("n1").has("k")).containsExactly("mine");
         run("n2", "del");
 
         c.heal();
@@ -636,28 +590,24 @@ class FenceTest {
             replies.add(run("n2", "get"));
             c.pass(20 * MILLI);
         }
-        assertThat(replies).containsOnly(Reply.NIL, fault == Planted.NOTHING ? Reply.NIL : Reply.text("mine"));
+        assertThat(replies).containsOnly(Reply.NIL);
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"NOTHING", "LATE_TIME"})
-    void aCommandThatHasWaitedAtAReplacedHomeDoesNotTakeALockFromItsOwner(Planted fault) {
+    @Test
+    void aCommandThatHasWaitedAtAReplacedHomeDoesNotTakeALockFromItsOwner() {
         start(3);
         run("n2", "get");
         assertThat(c.await(begin("n1", "get", new ProgramEpochs()))).isEqualTo(Reply.NIL);
-        planted = fault;
-        var _ = begin("n1", "set late nx", null);
+        CompletionStage<Reply> late = begin("n1", "set late nx", null);
         c.cut("n1", "n2", "n3");
         assertThat(run("n2", "set owner nx")).isEqualTo(Reply.OK);
-        assertThat(c.node("n1").has("k")).isEmpty();
         c.pass(3 * SECOND);
-        assertThat(c.node("n1").has("k")).containsExactly("late");
-        planted = Planted.NOTHING;
 
         c.heal();
         c.settle();
 
-        assertThat(run("n2", "get")).isEqualTo(Reply.text(fault == Planted.NOTHING ? "owner" : "late"));
+        assertThat(c.await(late)).isEqualTo(Reply.NIL);
+        c.assertEverywhere("k", "owner");
     }
 
     @ParameterizedTest
@@ -758,15 +708,10 @@ class FenceTest {
     /** The node that issues the dot of the next write. */
     private String homeOfKey() {
         replies.add(run("n1", "incr"));
-        int number = deltas.reversed().stream()
-                .filter(each -> !each.requestId().isEmpty() || !each.epoch().isNone())
-                .findFirst()
-                .orElseThrow()
-                .delta()
-                .events()
-                .getFirst()
-                .actor()
-                .node();
+        return nameOf(batches.getLast().id().origin().node());
+    }
+
+    private String nameOf(int number) {
         return c.layout().named(new int[] {number}).getFirst().name();
     }
 

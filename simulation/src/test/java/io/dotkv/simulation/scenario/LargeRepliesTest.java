@@ -10,6 +10,8 @@ import io.dotkv.replication.api.ReplicationSettings;
 import io.dotkv.simulation.SimulatedCluster;
 import io.dotkv.simulation.TamperedStorage;
 import io.dotkv.simulation.machine.FaultHooks;
+import io.dotkv.storage.api.EpochRequest;
+import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
 import java.util.List;
@@ -31,13 +33,15 @@ class LargeRepliesTest {
     private static final ReplicationSettings SETTINGS = ReplicationSettings.DEFAULTS.with(
             ReplicationSettings.DEFAULTS.requests().withMaxBytes(1 << 20, 1 << 20));
 
-    private CompletableFuture<Boolean> deltasPass = CompletableFuture.completedFuture(true);
+    private CompletableFuture<Boolean> commandsPass = CompletableFuture.completedFuture(true);
+    private CompletableFuture<Boolean> pollsPass = CompletableFuture.completedFuture(true);
     private final SimulatedCluster c =
             SimulatedCluster.of(SimulatedCluster.Setup.of(3).with(SETTINGS).with(new FaultHooks() {
                 @Override
                 public Storage client(NodeId caller, NodeId node, Storage real) {
                     return new TamperedStorage(real)
-                            .on(Requests.Apply.class, call -> deltasPass.thenCompose(_ -> real.call(call)));
+                            .on(Requests.Execute.class, call -> commandsPass.thenCompose(_ -> real.call(call)))
+                            .on(HomeCall.Poll.class, call -> pollsPass.thenCompose(_ -> real.call(call)));
                 }
             }));
 
@@ -57,7 +61,7 @@ class LargeRepliesTest {
     @ValueSource(strings = {"n1", "n2"})
     void readsWithoutRoomAreRefusedAndTheRoomComesBack(String node) {
         for (int round = 0; round < 2; round++) {
-            assertThat(behindASlowWrite(node, "get k"))
+            assertThat(behindASlowLease(node, "get k"))
                     .filteredOn(reply -> !reply.equals(Reply.text(VALUE)))
                     .hasSize(5)
                     .allSatisfy(reply -> assertThat(reply).asString().contains("TRYAGAIN", "large replies"));
@@ -66,17 +70,19 @@ class LargeRepliesTest {
 
     @Test
     void writesKeepTheirReplies() {
-        assertThat(behindASlowWrite("n1", "getex k ex 1000")).containsOnly(Reply.text(VALUE));
+        assertThat(behindASlowLease("n1", "getex k ex 1000")).containsOnly(Reply.text(VALUE));
     }
 
-    private List<Reply> behindASlowWrite(String node, String line) {
+    private List<Reply> behindASlowLease(String node, String line) {
         c.pass(SECOND);
-        deltasPass = new CompletableFuture<>();
-        var _ = begin("n3", "set k " + VALUE);
-        c.pass(20 * MILLI);
+        c.await(begin(node, "strlen k"));
+        commandsPass = new CompletableFuture<>();
+        pollsPass = new CompletableFuture<>();
         var replies = Stream.generate(() -> begin(node, line)).limit(15).toList();
+        c.pass(EpochRequest.LEASE_NANOS);
+        commandsPass.complete(true);
         c.pass(50 * MILLI);
-        deltasPass.complete(true);
+        pollsPass.complete(true);
         return replies.stream().map(c::await).toList();
     }
 

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.NodeId;
-import io.dotkv.replication.api.Consistency;
 import io.dotkv.simulation.SimulatedCluster;
 import io.dotkv.simulation.TamperedStorage;
 import io.dotkv.simulation.machine.FaultHooks;
@@ -17,12 +16,11 @@ import io.dotkv.storage.api.Storage;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A script waits until a majority has a write that it has seen, and the node of that write has lost its answer. */
+/** A script has seen a write whose node has lost its answer. */
 @Tag("simulation")
 class LostAnswerTest {
     private final CompletableFuture<Outcome<List<Execution>>> answer = new CompletableFuture<>();
@@ -42,7 +40,7 @@ class LostAnswerTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void theRetryDoesNotWaitForTheScript(boolean isReset) {
+    void bothGetTheirReplies(boolean isReset) {
         c.commanded("k");
         c.pass(35 * SECOND);
         ProgramClient near = new ProgramClient(c.node("n1"), UnaryOperator.identity());
@@ -55,10 +53,6 @@ class LostAnswerTest {
         c.pass(10 * MILLI);
         var script = near.script(List.of("k"), keyspace -> ProgramClient.call(keyspace, List.of("incr k")));
         c.pass(10 * MILLI);
-        // These writes take the script's change to the engine, so that the home holds back all pulls.
-        IntStream.range(0, 30).forEach(key -> {
-            var _ = c.node("n1").at(Consistency.QUORUM).beginPut("other" + key, "v");
-        });
         if (isReset) {
             c.disconnect("n1", "n2");
         }

@@ -6,25 +6,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
+import io.dotkv.commands.Executed;
 import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.RunCommands;
 import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
 import io.dotkv.simulation.redis.PipelineAnswer;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A consumer group has acknowledged the entries up to 50. It delivers the entry 51 in a read that reaches no other
- * replica, and the entry 52 in one that does. The node of both reads is lost before either has its reply.
+ * A consumer group has acknowledged the entries up to 50. It delivers the entry 51 in a read whose answer is lost, and
+ * the entry 52 in another one. Then the home of both reads is lost.
  */
 @Tag("simulation")
 class LostDeliveryTest {
@@ -32,12 +34,10 @@ class LostDeliveryTest {
     @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(4);
 
-    private ScriptedNode other;
-    private ScriptedNode lost;
     private long runs;
 
-    @BeforeEach
-    void loseADelivery() {
+    @Test
+    void theReaderGetsItsEntryFromTheNextHome() {
         cluster.commanded("k");
         cluster.pass(40 * SECOND);
         List<String> holders = cluster.holdersOf("k");
@@ -56,51 +56,24 @@ class LostDeliveryTest {
                 .dot()
                 .actor()
                 .node();
-        lost = cluster.node(caller.agreed().members().stream()
+        ScriptedNode lost = cluster.node(caller.agreed().members().stream()
                 .filter(member -> member.number() == writer)
                 .findFirst()
                 .orElseThrow()
                 .node()
                 .name());
-        other = cluster.node(holders.get(holders.getFirst().equals(lost.name()) ? 1 : 0));
+        ScriptedNode other = cluster.node(holders.get(holders.getFirst().equals(lost.name()) ? 1 : 0));
 
         cluster.cutOneWay(lost.name(), caller.name());
-        var _ = caller.replication().run(request(".xreadgroup g c > 1", caller));
+        var first = caller.replication().run(request(".xreadgroup g c > 1", caller));
         cluster.pass(20 * MILLI);
         var _ = other.replication().run(request(".xreadgroup g c > 1", other));
         cluster.pass(20 * MILLI);
         lost.kill();
         cluster.disconnect(lost.name(), caller.name());
         cluster.pass(10 * SECOND);
-        assertThat(ids(run(other, ".xpending g - + 10"))).containsExactly("52-0");
-    }
-
-    @Test
-    void theNextReadDeliversTheEntryAgain() {
-        assertDeliveredAgain();
-    }
-
-    @Test
-    void soDoesAReadAfterTheLostNodeWasRemoved() {
-        other.remove(lost);
-        cluster.heal();
-        cluster.settle();
-
-        assertDeliveredAgain();
-    }
-
-    @Test
-    void aTrimUpToTheLowestPendingIdSparesTheEntry() {
-        run(other, ".xtrim 0 minid 52");
-
-        assertDeliveredAgain();
-    }
-
-    private void assertDeliveredAgain() {
-        assertThat(run(other, ".xready g >")).containsExactly("1");
-        List<String> again = ids(run(other, ".xreadgroup g c > 100"));
-        assertThat(again).contains("51-0").doesNotContain("52-0").hasSizeLessThan(10);
-        again.forEach(id -> run(other, "xack g " + id));
+        assertThat(ids(run(other, ".xpending g - + 10"))).containsExactly("51-0", "52-0");
+        assertThat(ids(wordsOf(first))).containsExactly("51-0");
         assertThat(run(other, ".xready g >")).containsExactly("0");
     }
 
@@ -110,7 +83,11 @@ class LostDeliveryTest {
 
     /** A line has a verb, and the words after the key. Returns the words of the reply. */
     private List<String> run(ScriptedNode node, String line) {
-        return PipelineAnswer.of(List.of(cluster.done(node.replication().run(request(line, node)))
+        return wordsOf(node.replication().run(request(line, node)));
+    }
+
+    private List<String> wordsOf(CompletionStage<Result<List<Result<Executed>>>> answer) {
+        return PipelineAnswer.of(List.of(cluster.done(answer)
                         .getFirst()
                         .orElseThrow()
                         .reply()))

@@ -22,6 +22,7 @@ import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
 import io.dotkv.simulation.TamperedStorage;
 import io.dotkv.simulation.machine.FaultHooks;
+import io.dotkv.storage.api.BatchCall;
 import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PullMessage;
@@ -177,7 +178,8 @@ class MissedExpiryTest {
                         Requests.Pull request, Function<PullMessage, CompletionStage<?>> taker) {
                     return missesPulls && caller.equals(STALE) ? lost() : super.pull(request, taker);
                 }
-            }.on(Requests.Apply.class, apply -> missesWrites && node.equals(STALE) ? lost() : storage.call(apply));
+            }.on(Requests.Apply.class, apply -> missesWrites && node.equals(STALE) ? lost() : storage.call(apply))
+                    .on(BatchCall.Replicate.class, call -> missesWrites && node.equals(STALE) && call.batch() != null ? lost() : storage.call(call));
         }
 
         private static <T> CompletionStage<Outcome<T>> lost() {

@@ -31,19 +31,23 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
 /** A client of database 0 whose programs run on its own node. A line has a verb, a key and further words. */
-final class ProgramClient {
+public final class ProgramClient {
 
     private final Database database;
     private final Requester caller;
 
     /** @param tampering is put between the programs and the replication layer */
-    ProgramClient(ScriptedNode node, UnaryOperator<ClientApi> tampering) {
+    public ProgramClient(ScriptedNode node, UnaryOperator<ClientApi> tampering) {
+        this(node, tampering, Consistency.QUORUM);
+    }
+
+    ProgramClient(ScriptedNode node, UnaryOperator<ClientApi> tampering, Consistency level) {
         Clock clock = node.machine().clock();
         Databases databases = new Databases(
                 tampering.apply(new LocalClientApi(node.replication(), clock)),
                 clock,
                 new SeededRandom(clock.monotonicNanos() + node.name().hashCode()),
-                new DatabaseSettings(Consistency.QUORUM, 5 * SECOND, 1 << 20, Long.MAX_VALUE),
+                new DatabaseSettings(level, 5 * SECOND, 1 << 20, Long.MAX_VALUE),
                 Databases.Listeners.NONE);
         databases.home(node.replication().home());
         this.database = databases.get(0);
@@ -51,11 +55,11 @@ final class ProgramClient {
         caller.context(new RequestContext(Principal.ANONYMOUS, () -> "client", "redis", "redis", TraceContext.NONE));
     }
 
-    CompletionStage<Reply> script(List<String> keys, KeyProgram program) {
+    public CompletionStage<Reply> script(List<String> keys, KeyProgram program) {
         return database.run(caller, scopeOf(keys).ofScript(Bytes.utf8("script")), program);
     }
 
-    CompletionStage<Reply> transaction(List<String> keys, KeyProgram program) {
+    public CompletionStage<Reply> transaction(List<String> keys, KeyProgram program) {
         return database.run(caller, scopeOf(keys).ofTransaction(), program);
     }
 
@@ -63,7 +67,7 @@ final class ProgramClient {
         return new Scope(keys.stream().map(Bytes::utf8).toList(), false, true);
     }
 
-    CompletionStage<List<Reply>> pipeline(List<String> lines) {
+    public CompletionStage<List<Reply>> pipeline(List<String> lines) {
         List<Command> commands = Lists.transform(lines, ProgramClient::commandOf);
         List<Reply> replies = new ArrayList<>();
         return Requester.repeat(() -> database.run(
@@ -76,13 +80,13 @@ final class ProgramClient {
     }
 
     /** Gives a reply later, as a script that computes does. */
-    CompletionStage<Reply> after(long nanos, Reply reply) {
+    public CompletionStage<Reply> after(long nanos, Reply reply) {
         return CompletableFuture.supplyAsync(
                 () -> reply, task -> caller.scheduler().schedule(task, nanos));
     }
 
     /** Gives the last reply. An error ends the script. */
-    static CompletionStage<Reply> call(Keyspace keyspace, List<String> lines) {
+    public static CompletionStage<Reply> call(Keyspace keyspace, List<String> lines) {
         CompletionStage<Reply> last = CompletableFuture.completedFuture(Reply.NIL);
         for (String line : lines) {
             last = last.thenCompose(_ -> keyspace.require(commandOf(line)));

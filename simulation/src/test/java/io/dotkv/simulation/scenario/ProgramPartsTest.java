@@ -26,7 +26,7 @@ import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
 import io.dotkv.simulation.TamperedStorage;
 import io.dotkv.simulation.machine.FaultHooks;
-import io.dotkv.storage.api.HomeCall;
+import io.dotkv.storage.api.BatchCall;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Storage;
 import java.util.List;
@@ -65,7 +65,7 @@ class ProgramPartsTest {
                 public Storage storage(NodeId node, Storage real) {
                     return new TamperedStorage(real)
                             .on(
-                                    HomeCall.Commit.class,
+                                    BatchCall.CommitProgram.class,
                                     call -> node.name().equals(losesCommits)
                                             ? CompletableFuture.completedFuture(Outcome.unknown("it was lost"))
                                             : real.call(call));
@@ -228,7 +228,7 @@ class ProgramPartsTest {
         Reply reply = c.await(client.script(
                 both.subList(0, namedKeys), keyspace -> call(keyspace, List.of("lpop " + a, "rpush " + b + " job"))));
 
-        assertThat(reply).asString().contains("UNKNOWN");
+        assertThat(reply).asString().contains(fault == Planted.NOTHING ? "TRYAGAIN" : "UNKNOWN");
         assertThat(observed("llen")).containsExactly(Reply.of(fault == Planted.NOTHING ? 1 : 0), Reply.of(0));
     }
 

@@ -4,6 +4,8 @@ import static io.dotkv.simulation.SimulatedCluster.MILLI;
 import static io.dotkv.simulation.SimulatedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.SetMultimap;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.verbs.Verbs;
@@ -28,7 +30,11 @@ import io.dotkv.replication.api.Result;
 import io.dotkv.replication.local.LocalClientApi;
 import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
+import io.dotkv.simulation.TamperedStorage;
 import io.dotkv.simulation.machine.FaultHooks;
+import io.dotkv.storage.api.BatchCall;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.replica.store.EngineKeys;
 import java.util.ArrayList;
@@ -51,12 +57,26 @@ class ProgramsTest {
     private static final List<String> KEYS = List.of("a", "b", "c", "d", "e", "f", "g", "h", "i", "j");
 
     private final Map<NodeId, Engine> engines = new TreeMap<>();
+
+    /** The nodes that have confirmed a batch with a key. */
+    private final SetMultimap<Key, NodeId> holders = LinkedHashMultimap.create();
+
     private final SimulatedCluster c =
             SimulatedCluster.of(SimulatedCluster.Setup.of(4).with(new FaultHooks() {
                 @Override
                 public Engine engine(NodeId node, Engine simulated) {
                     engines.put(node, simulated);
                     return simulated;
+                }
+
+                @Override
+                public Storage storage(NodeId node, Storage real) {
+                    return new TamperedStorage(real).on(BatchCall.Replicate.class, call -> real.call(call)
+                            .whenComplete((outcome, _) -> {
+                                if (outcome instanceof Outcome.Done && call.batch() != null) {
+                                    call.batch().writes().forEach(write -> holders.put(write.delta().key(), node));
+                                }
+                            }));
                 }
             }));
     private final List<Client> clients = c.nodes().stream().map(Client::new).toList();
@@ -411,8 +431,9 @@ class ProgramsTest {
     }
 
     private long copiesOf(String key) {
-        return engines.values().stream()
-                .filter(engine -> engine.get(new EngineKeys(c.partitionOf(key)).row(Key.of(key))) != null)
+        return engines.entrySet().stream()
+                .filter(each -> holders.containsEntry(Key.of(key), each.getKey())
+                        || each.getValue().get(new EngineKeys(c.partitionOf(key)).row(Key.of(key))) != null)
                 .count();
     }
 

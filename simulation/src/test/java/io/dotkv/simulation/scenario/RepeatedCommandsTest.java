@@ -6,17 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.NodeId;
-import io.dotkv.kernel.types.Cancels;
-import io.dotkv.replication.api.Consistency;
+import io.dotkv.simulation.BatchFaults;
 import io.dotkv.simulation.SimulatedCluster;
-import io.dotkv.simulation.TamperedStorage;
 import io.dotkv.simulation.machine.FaultHooks;
+import io.dotkv.simulation.redis.PipelineAnswer;
 import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -37,7 +35,7 @@ class RepeatedCommandsTest {
     private final CompletableFuture<Outcome<List<Execution>>> lostAnswer = new CompletableFuture<>();
     private boolean losesNextAnswer;
     private boolean losesPulls;
-    private BiPredicate<String, String> losesDeltas = (_, _) -> false;
+    private BiPredicate<String, String> losesBatches = (_, _) -> false;
 
     /** The polls between n1 and the others find no replica, so n1 is replaced and does not learn of it. */
     private boolean isN1Missed;
@@ -46,18 +44,13 @@ class RepeatedCommandsTest {
             SimulatedCluster.of(SimulatedCluster.Setup.of(3).with(new FaultHooks() {
                 @Override
                 public Storage client(NodeId caller, NodeId node, Storage real) {
-                    return new TamperedStorage(real)
+                    return BatchFaults.losing(real, () -> losesBatches.test(caller.name(), node.name()))
                             .on(Requests.Execute.class, call -> {
                                 boolean isLost = losesNextAnswer;
                                 losesNextAnswer = false;
                                 var answer = real.call(call);
                                 return isLost ? lostAnswer : answer;
                             })
-                            .on(
-                                    Requests.Apply.class,
-                                    call -> !call.epoch().isNone() && losesDeltas.test(caller.name(), node.name())
-                                            ? CompletableFuture.completedFuture(Outcome.unknown("it was lost"))
-                                            : real.call(call))
                             .on(
                                     HomeCall.Poll.class,
                                     call -> isN1Missed
@@ -88,18 +81,18 @@ class RepeatedCommandsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "set k old, del k, set k new nx, get k, new",
-        "set k old, getdel k, set k new nx, get k, new",
-        "set k old, set k a, append k b, get k, ab",
-        "del k, set k a nx, set k b xx, get k, b",
-        "hset k f old, hdel k f, hsetnx k f new, hget k f, new"
+        "set k old, del k, set k new nx, get k, new, 1",
+        "set k old, getdel k, set k new nx, get k, new, old",
+        "set k old, set k a, append k b, get k, ab, ''",
+        "del k, set k a nx, set k b xx, get k, b, ''",
+        "hset k f old, hdel k f, hsetnx k f new, hget k f, new, 1"
     })
     void aCommandIsNotRepeatedIfALaterWriteRestsOnIt(
-            String before, String unanswered, String later, String read, String value) {
+            String before, String unanswered, String later, String read, String value, String reply) {
         run("n1", before);
         CompletionStage<Reply> first = killHomeAfter(unanswered, later);
 
-        assertThat(answerOf(first)).asString().contains("UNKNOWN");
+        assertThat(String.join(" ", PipelineAnswer.of(List.of(answerOf(first))).words())).isEqualTo(reply);
         assertThat(run("n3", read)).isEqualTo(Reply.text(value));
     }
 
@@ -108,8 +101,7 @@ class RepeatedCommandsTest {
         run("n1", hashWith(2000));
 
         assertThat(answerOf(killHomeAfter("hdel k f", "hsetnx k f new")))
-                .asString()
-                .contains("UNKNOWN");
+                .isEqualTo(Reply.of(1));
         assertThat(run("n3", "hget k f")).isEqualTo(Reply.text("new"));
     }
 
@@ -120,72 +112,14 @@ class RepeatedCommandsTest {
         assertThat(run("n3", "get k")).isEqualTo(Reply.text("new"));
         assertThat(run("n3", "set k newer")).isEqualTo(Reply.OK);
 
-        assertThat(answerOf(first)).asString().contains("UNKNOWN");
+        assertThat(answerOf(first)).isEqualTo(Reply.of(1));
         assertThat(run("n3", "get k")).isEqualTo(Reply.text("newer"));
     }
 
     @Test
-    void aWriteOfAnotherKeyOfThePartitionDoesNotStopTheRepeat() {
-        c.commanded("{k}other");
-        run("n1", "set k old");
-
-        assertThat(answerOf(killHomeAfter("del k", "set {k}other v"))).isEqualTo(Reply.of(1));
-    }
-
-    @Test
-    void aPushIsRepeatedBehindALaterOne() {
-        assertThat(answerOf(killHomeAfter("rpush k a", "rpush k b"))).isEqualTo(Reply.of(2));
-    }
-
-    @ParameterizedTest
-    @CsvSource({"n2, false", "n2, true", "n3, false"})
-    void noNumberIsGivenTwiceIfTheWriteIdOfAFirstAttemptComesLate(String home, boolean isScript) {
-        repairFirstAttemptInto(home);
-        c.node("n2").machine().endpoint().scheduler().schedule(() -> losesPulls = false, 8 * SECOND);
-
-        List<Reply> numbers = new ArrayList<>();
-        for (int draw = 0; draw < 60; draw++) {
-            Reply reply = isScript
-                    ? c.await(clientAt("n2").script(List.of("k"), keys -> ProgramClient.call(keys, List.of("incr k"))))
-                    : run("n2", "incr k");
-            if (reply instanceof Reply.Int) {
-                numbers.add(reply);
-            }
-            c.pass(200 * MILLI);
-        }
-
-        assertThat(numbers)
-                .hasSizeGreaterThan(55)
-                .isEqualTo(IntStream.range(2, 2 + numbers.size())
-                        .mapToObj(Reply::of)
-                        .toList());
-    }
-
-    @Test
-    void theKeyIsServedAgainIfThatWriteIdNeverComes() {
-        repairFirstAttemptInto("n2");
-        c.node("n1").kill();
-        losesPulls = false;
-        assertThat(run("n2", "get k")).asString().contains("TRYAGAIN");
-
-        c.pass(30 * SECOND);
-
-        assertThat(run("n2", "get k")).isInstanceOf(Reply.Bulk.class);
-    }
-
-    @Test
-    void aLaterHomeDoesNotWaitForTheIdOfAWriteThatTheRepeatHasSeen() {
-        losesPulls = true;
-        losesDeltas = (_, to) -> to.equals("n3");
-        assertThat(run("n1", "incr k")).isEqualTo(Reply.of(1));
-        c.node("n1").kill();
-        losesDeltas = (_, _) -> false;
-        losesNextAnswer = true;
-        assertThat(answerOf(begin("n2", "incr k"))).isEqualTo(Reply.of(2));
-        losesPulls = false;
-        attractHomeTo("n3");
-
-        assertThat(run("n3", "incr k")).isEqualTo(Reply.of(3));
+    void aPushKeepsItsPlaceBeforeALaterOne() {
+        assertThat(answerOf(killHomeAfter("rpush k a", "rpush k b"))).isEqualTo(Reply.of(1));
+        assertThat(PipelineAnswer.of(List.of(run("n3", "lrange k 0 -1"))).words()).containsExactly("a", "b");
     }
 
     @ParameterizedTest
@@ -227,9 +161,11 @@ class RepeatedCommandsTest {
     @CsvSource({"1, hdel k f", "1, del k", "2000, hdel k f", "2000, del k"})
     void aFirstAttemptThatReturnsWithItsNodeBringsNoDeletedFieldBack(int otherFields, String delete) {
         run("n1", hashWith(otherFields));
+        losesBatches = (from, _) -> from.equals("n1");
         assertThat(answerOf(killHomeAfter("hset k f twice", "get {k}other"))).isEqualTo(Reply.of(0));
         assertThat(run("n3", delete)).isEqualTo(Reply.of(1));
 
+        endFaults();
         c.node("n1").start();
         c.settle();
 
@@ -252,7 +188,7 @@ class RepeatedCommandsTest {
         c.pass(20 * MILLI);
         isN1Missed = true;
         losesPulls = true;
-        losesDeltas = (from, to) -> from.equals("n2") && to.equals("n1");
+        losesBatches = (from, to) -> from.equals("n2") && to.equals("n1");
         c.pass(SECOND);
         assertThat(answerOf(first)).isIn(Reply.OK, Reply.of(0), Reply.of(1));
         assertThat(run("n3", later)).isIn(Reply.OK, Reply.of(0), Reply.of(1));
@@ -266,10 +202,9 @@ class RepeatedCommandsTest {
     private void endFaults() {
         isN1Missed = false;
         losesPulls = false;
-        losesDeltas = (_, _) -> false;
+        losesBatches = (_, _) -> false;
     }
 
-    /** The other replicas get only the change of the later command. */
     private CompletionStage<Reply> killHomeAfter(String unanswered, String later) {
         losesPulls = true;
         losesNextAnswer = true;
@@ -285,37 +220,6 @@ class RepeatedCommandsTest {
     private Reply answerOf(CompletionStage<Reply> first) {
         lostAnswer.complete(Outcome.unknown("the connection broke"));
         return c.await(first);
-    }
-
-    private void repairFirstAttemptInto(String home) {
-        losesPulls = true;
-        losesNextAnswer = true;
-        CompletionStage<Reply> first = begin("n2", "incr k");
-        c.pass(20 * MILLI);
-        c.node("n1").kill();
-        assertThat(answerOf(first)).isEqualTo(Reply.of(1));
-        // While n1 lacks this write, it does not become the home again.
-        c.node("n2").put("{k}other", "v");
-        attractHomeTo(home);
-        c.node("n1").start();
-        for (int read = 0; read < 100 && sharesAt(home) < 2; read++) {
-            var _ = begin("n1", "get k");
-            c.pass(50 * MILLI);
-        }
-        assertThat(sharesAt(home)).isEqualTo(2);
-    }
-
-    private void attractHomeTo(String node) {
-        for (int read = 0; read < 900; read++) {
-            run(node, "get {k}other");
-            c.pass(100 * MILLI);
-        }
-        assertThat(c.node(node).replication().home().current(Consistency.QUORUM))
-                .contains(new NodeId(node));
-    }
-
-    private long sharesAt(String node) {
-        return c.node(node).row("k").leaves().stream().filter(Cancels::isShare).count();
     }
 
     private ProgramClient clientAt(String node) {

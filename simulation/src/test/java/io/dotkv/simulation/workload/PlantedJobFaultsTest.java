@@ -12,7 +12,7 @@ import io.dotkv.simulation.Run;
 import io.dotkv.simulation.RunOptions;
 import io.dotkv.simulation.TamperedStorage;
 import io.dotkv.simulation.machine.FaultHooks;
-import io.dotkv.storage.api.HomeCall;
+import io.dotkv.storage.api.BatchCall;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.strict.Transaction;
@@ -71,7 +71,7 @@ class PlantedJobFaultsTest {
                 AtomicInteger commits = new AtomicInteger();
                 return new TamperedStorage(planted.storage(node, real))
                         .on(
-                                HomeCall.Commit.class,
+                                BatchCall.CommitProgram.class,
                                 call -> commits.incrementAndGet() % 3 == 0
                                         ? CompletableFuture.completedFuture(Outcome.unknown("it was lost"))
                                         : real.call(call));

@@ -9,12 +9,13 @@ import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.testkit.PlantedSeeds;
-import io.dotkv.simulation.PrivateEpochs;
+import io.dotkv.simulation.BatchFaults;
 import io.dotkv.simulation.Run;
 import io.dotkv.simulation.RunOptions;
 import io.dotkv.simulation.TamperedStorage;
 import io.dotkv.simulation.machine.FaultHooks;
 import io.dotkv.simulation.redis.ResetCounter;
+import io.dotkv.storage.api.BatchCall;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.strict.Transaction;
@@ -43,11 +44,11 @@ class PlantedRedisFaultsTest {
 
     static Stream<Planted> faults() {
         return Stream.of(
-                new Planted("commands run in no epoch", "OneHomeAtATime", withoutEpochs(), RunOptions.Workload.TICKETS),
+                new Planted("a home draws numbers alone", "OneHomeAtATime", withoutMajority(), RunOptions.Workload.TICKETS),
                 new Planted(
-                        "a fault makes two homes",
+                        "a home commits alone",
                         "CommandsAreLinearizable",
-                        withoutEpochs(),
+                        withoutMajority(),
                         RunOptions.Workload.ORDER),
                 new Planted(
                         "conditions are ignored",
@@ -161,11 +162,14 @@ class PlantedRedisFaultsTest {
                         right -> Command.of(Verbs.named("exists"), right.key())));
     }
 
-    private static FaultHooks withoutEpochs() {
+    private static FaultHooks withoutMajority() {
         return new FaultHooks() {
             @Override
             public Storage client(NodeId caller, NodeId node, Storage real) {
-                return PrivateEpochs.at(real);
+                return caller.equals(node) ? real : new TamperedStorage(real).on(BatchCall.Replicate.class, call -> {
+                    var _ = real.call(call);
+                    return BatchFaults.acknowledged(call);
+                });
             }
         };
     }
@@ -204,7 +208,9 @@ class PlantedRedisFaultsTest {
                                         call.holder(),
                                         call.instantMillis(),
                                         call.mode(),
-                                        call.deadlineNanos())));
+                                        call.deadlineNanos(),
+                                        null,
+                                        call.ticket())));
             }
         };
     }

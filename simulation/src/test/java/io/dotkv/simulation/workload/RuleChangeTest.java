@@ -4,6 +4,7 @@ import static io.dotkv.simulation.SimulatedCluster.SECOND;
 import static io.dotkv.simulation.workload.RuleClients.DATABASE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ImmutableSortedMap;
 import io.dotkv.cluster.admin.DatabaseAdmin;
 import io.dotkv.cluster.api.Cluster;
 import io.dotkv.cluster.api.state.RuleChange;
@@ -30,6 +31,8 @@ import io.dotkv.simulation.TamperedStorage;
 import io.dotkv.simulation.machine.FaultHooks;
 import io.dotkv.simulation.redis.Pipeline;
 import io.dotkv.simulation.redis.PipelineAnswer;
+import io.dotkv.storage.api.BatchCall;
+import io.dotkv.storage.api.CommandBatch;
 import io.dotkv.storage.api.CommittedProgram;
 import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.HomeEpoch;
@@ -40,6 +43,7 @@ import io.dotkv.storage.api.Remains;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.RowPage;
 import io.dotkv.storage.api.Storage;
+import io.dotkv.storage.api.Term;
 import io.dotkv.storage.api.feed.FeedFilter;
 import io.dotkv.storage.api.feed.FeedPage;
 import java.nio.charset.StandardCharsets;
@@ -52,6 +56,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -73,7 +78,7 @@ class RuleChangeTest {
 
     private static final Watch.InGroup GROUP = new Watch.InGroup(Bytes.utf8("g"), new GroupUser("alice", false));
 
-    private final List<Requests.Apply> applied = new ArrayList<>();
+    private final List<CommandBatch> batches = new ArrayList<>();
     private final List<CommittedProgram> recovered = new ArrayList<>();
     private final List<String> errors = new ArrayList<>();
     private final List<String> drawn = new ArrayList<>();
@@ -104,8 +109,8 @@ class RuleChangeTest {
                             it -> recovered.isEmpty()
                                     ? real.call(it)
                                     : CompletableFuture.completedFuture(Outcome.done(List.of(recovered.removeFirst()))))
-                    .on(Requests.Apply.class, it -> {
-                        applied.add(it);
+                    .on(BatchCall.Replicate.class, it -> {
+                        Stream.ofNullable(it.batch()).forEach(batches::add);
                         return real.call(it);
                     });
         }
@@ -228,11 +233,11 @@ class RuleChangeTest {
         start("3", isPlanted);
         rulesOfStorages =
                 rules -> isPlanted ? new RuleState(rules.current(), new TreeMap<>(), rules.change(), "") : rules;
-        Requests.Apply late = writeBeforeAChange();
+        CommandBatch late = writeBeforeAChange();
         // Its coordinator has sent it again under the layout that closed the database.
         c.await(last().machine()
                 .storage()
-                .call(new Requests.Apply(late.placement() + 1, late.delta(), "", last().deadlineNanos())));
+                .call(new Requests.Apply(late.placement() + 1, late.writes().getFirst().delta(), "", last().deadlineNanos())));
         assertBackOnlyIfPlanted();
     }
 
@@ -240,13 +245,13 @@ class RuleChangeTest {
     @ValueSource(booleans = {false, true})
     void aLateHintIsDropped(boolean isPlanted) {
         start("4", isPlanted);
-        Requests.Apply late = writeBeforeAChange();
+        CommandBatch late = writeBeforeAChange();
         long placement = isPlanted ? c.layout().version() : late.placement();
         for (int node = 1; node <= 4; node++) {
             assertThat(c.await(last().machine()
                             .storage()
                             .call(new Requests.KeepHint(
-                                    Long.MAX_VALUE, node, late.delta(), "", last().deadlineNanos(), placement))))
+                                    Long.MAX_VALUE, node, late.writes().getFirst().delta(), "", last().deadlineNanos(), placement))))
                     .isInstanceOf(Outcome.Done.class);
         }
         assertBackOnlyIfPlanted();
@@ -254,10 +259,31 @@ class RuleChangeTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    void aBatchThatARecoveryKeepsLateWritesNothingIntoTheNewPartition(boolean isPlanted) {
+        start("3", isPlanted);
+        CommandBatch late = writeBeforeAChange();
+        long placement = c.layout().version();
+        CommandBatch kept = new CommandBatch(
+                late.id(),
+                ImmutableSortedMap.of(BY_KEY.partitionOfDatabase(DATABASE), new Term(99, 1)),
+                isPlanted ? placement : late.placement(),
+                new PackedWrites(late.writes()),
+                List.of());
+
+        for (ScriptedNode node : c.nodes()) {
+            assertThat(c.await(node.machine().storage().call(new BatchCall.Restore(placement, kept, node.deadlineNanos()))))
+                    .isInstanceOf(Outcome.Done.class);
+        }
+
+        assertBackOnlyIfPlanted();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
     void aProgramFromAnOldDiskIsNotSentAgain(boolean isPlanted) throws MalformedException {
         start("3", isPlanted);
-        Requests.Apply late = writeBeforeAChange();
-        PackedWrites writes = new PackedWrites(List.of(new PackedWrites.Write(late.delta(), "")));
+        CommandBatch late = writeBeforeAChange();
+        PackedWrites writes = new PackedWrites(late.writes());
         long placement = isPlanted ? c.layout().version() : late.placement();
         recovered.add(CommittedProgram.decode(
                 new CommittedProgram(writes, HomeEpoch.NONE, placement, new TreeMap<>()).encode()));
@@ -424,9 +450,9 @@ class RuleChangeTest {
         assertThat(c.layout().rules().of(DATABASE)).isEqualTo(rule);
     }
 
-    private Requests.Apply writeBeforeAChange() {
+    private CommandBatch writeBeforeAChange() {
         run("SET " + NAME + " v");
-        Requests.Apply write = applied.getLast();
+        CommandBatch write = batches.getLast();
         run("DEL " + NAME);
         begin(PartitionRule.DATABASE);
         assertThat(objection()).isEmpty();

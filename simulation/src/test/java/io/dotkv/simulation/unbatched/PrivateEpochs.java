@@ -1,7 +1,8 @@
-package io.dotkv.simulation;
+package io.dotkv.simulation.unbatched;
 
 import com.google.common.collect.Lists;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.simulation.TamperedStorage;
 import io.dotkv.storage.api.EpochRequest;
 import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.HomeEpoch;
@@ -20,13 +21,13 @@ import java.util.concurrent.CompletionStage;
  * A planted fault: the promises that a coordinator gets exist only in its client of the storage, which itself learns of
  * no epoch. So coordinators use the same home only as long as they reach the same nodes.
  */
-public final class PrivateEpochs {
+final class PrivateEpochs {
     private final Map<PartitionId, HomeEpoch> promised = new HashMap<>();
     private final Map<PartitionId, HomeEpoch> resigned = new HashMap<>();
 
     private PrivateEpochs() {}
 
-    public static Storage at(Storage real) {
+    static Storage at(Storage real) {
         PrivateEpochs epochs = new PrivateEpochs();
         return new TamperedStorage(real)
                 .on(HomeCall.Poll.class, call -> epochs.poll(call, real))
