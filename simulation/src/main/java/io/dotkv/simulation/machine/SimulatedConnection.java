@@ -29,6 +29,9 @@ final class SimulatedConnection {
     private long calls;
     private boolean broken;
 
+    /** Since when each look has found the way from the server cut; -1 if the last one has not. */
+    private long cutSinceNanos = -1;
+
     /** @param onBroken is told at the client, once */
     SimulatedConnection(NodeNetwork network, NodeProcess client, NodeProcess server, Runnable onBroken) {
         this.network = network;
@@ -44,11 +47,20 @@ final class SimulatedConnection {
         return server;
     }
 
-    /** Stands for heartbeats: whether a message has long been due at the server, or an answer has long been stuck. */
+    /**
+     * Stands for heartbeats: whether a message has long been due at the server, an answer has long been stuck, or no
+     * answer could have come for long.
+     */
     boolean isSilent() {
         long sinceNanos = network.nowNanos() - SILENT_NANOS;
         Message oldest = toServer.underWay.peekFirst();
-        return (oldest != null && oldest.dueNanos <= sinceNanos)
+        if (waiting.isEmpty() || network.isOpen(server.host(), client.host())) {
+            cutSinceNanos = -1;
+        } else if (cutSinceNanos < 0) {
+            cutSinceNanos = network.nowNanos();
+        }
+        return (cutSinceNanos >= 0 && cutSinceNanos <= sinceNanos)
+                || (oldest != null && oldest.dueNanos <= sinceNanos)
                 || (!waiting.isEmpty() && server.hasBeenPausedFor(SILENT_NANOS))
                 || (toClient.stalledSinceNanos >= 0 && toClient.stalledSinceNanos <= sinceNanos);
     }
