@@ -133,7 +133,8 @@ enum WriteSamples {
             RENAME K L
             RENAMENX K M
             """),
-    STREAM("XADD K 1-1 f a;XADD K 1-2 f b;XADD K 1-3 f c;XGROUP CREATE K g 0;XREADGROUP GROUP g ann COUNT 1 STREAMS K >", "", "XADD K 2-* f V", "XRANGE K - +;XLEN K;XINFO GROUPS K;XPENDING K g;XADD K 2-* f last", """
+    STREAM("XADD K 1-1 f a;XADD K 1-2 f b;XADD K 1-3 f c;XGROUP CREATE K g 0;"
+            + "XREADGROUP GROUP g ann COUNT 1 STREAMS K >", "", "XADD K 2-* f V", "XRANGE K - +;XLEN K;XINFO GROUPS K;XPENDING K g;XADD K 2-* f last", """
             XADD K 2-* f V
             XADD K MAXLEN 2 2-0 f V
             XDEL K 1-2
