@@ -69,10 +69,11 @@ final class ProgramCommit {
             }
         }
         boolean isBatch = targets.usesBatches() && !epochs.isEmpty();
+        boolean hasOneHome = parts.size() == 1 && epochs.size() == request.epochs().uses().size();
         for (ProgramTicket.Answered receipt : request.receipts()) {
             ProgramTicket ticket = receipt.ticket();
             if (!isBatch
-                    || parts.size() > 1
+                    || !hasOneHome
                     || !ticket.region().equals(targets.region())
                     || ticket.partition().number() >= targets.topology().partitioning().partitions()
                     || epochs.computeIfAbsent(ticket.partition(), targets::epochOf).home() != home) {

@@ -1,5 +1,7 @@
 package io.dotkv.simulation.workload;
 
+import io.dotkv.kernel.Bytes;
+import io.dotkv.replication.api.Consistency;
 import io.dotkv.cluster.api.state.DatabaseRegion;
 import io.dotkv.cluster.admin.DatabaseAdmin;
 import io.dotkv.simulation.SimulatedCluster;
@@ -51,6 +53,8 @@ class ProgramFaultsTest {
     @SuppressWarnings("NullAway.Init")
     private RedisSessions sessions;
 
+    private boolean hasTags;
+
     enum Fault {
         KILL,
         RESTART,
@@ -101,6 +105,20 @@ class ProgramFaultsTest {
         runAll(fault, "eu1", List.of("us1"), true);
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"KILL", "PAUSE"})
+    void whenEachHashTagHasItsOwnHome(Fault fault) {
+        c = SimulatedCluster.of(5);
+        hasTags = true;
+        String home = c.node("n1")
+                .replication()
+                .home()
+                .hostOf(Consistency.QUORUM, DATABASE, List.of(Bytes.utf8("{shared:}")))
+                .orElseThrow()
+                .name();
+        runAll(fault, home, c.nodes().stream().map(ScriptedNode::name).filter(name -> !name.equals(home)).toList(), true);
+    }
+
     private void runAll(Fault fault, String home, List<String> clients, boolean forwards) {
         String first = clients.getFirst();
         sessions = new RedisSessions(c.clientAt(first), 5 * SECOND, forwards);
@@ -141,7 +159,7 @@ class ProgramFaultsTest {
         assertEachRanOnce(copies, first);
         List<String> ids = shared.stream().flatMap(each -> wordsOf(each).stream()).toList();
         assertThat(ids).doesNotHaveDuplicates();
-        assertThat(wordsOf(send(first, "GET shared:id;SELECT 3;DBSIZE", "")))
+        assertThat(wordsOf(send(first, "GET @id;SELECT 3;DBSIZE", "shared:")))
                 .containsExactly(Integer.toString(ids.size()), "0");
     }
 
@@ -194,7 +212,7 @@ class ProgramFaultsTest {
 
     private CompletableFuture<PipelineAnswer> send(String node, String lines, String name) {
         CompletableFuture<PipelineAnswer> answer = new CompletableFuture<>();
-        List<String> requests = List.of(lines.replace("@", name).split(";", -1));
+        List<String> requests = List.of(lines.replace("@", hasTags ? "{" + name + "}" : name).split(";", -1));
         sessions.send(c.clientAt(node), new Pipeline(DATABASE, requests, _ -> {}), answer::complete);
         return answer;
     }

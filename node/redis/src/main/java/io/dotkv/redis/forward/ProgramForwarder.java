@@ -137,6 +137,8 @@ public final class ProgramForwarder implements ProgramRoute {
                         .whenComplete((_, _) -> ticket.end());
             }
             return ended.thenCompose(outcome -> switch (outcome) {
+                case ProgramOutcome.Done _ when !scope.writes() && isInDoubt(outcome, program.program(), home) ->
+                    again(program, home, NotBegun.UNABLE, attempt);
                 case ProgramOutcome.Done done -> CompletableFuture.completedFuture(take(done));
                 case ProgramOutcome.Lost _ when scope.writes() -> CompletableFuture.completedFuture(lostAt(home));
                 case ProgramOutcome.Lost _ -> again(program, home, NotBegun.UNABLE, attempt);

@@ -144,6 +144,22 @@ class ProgramReceiptsTest {
         assertThat(client.call(push)).startsWith("-UNKNOWN");
     }
 
+    @ParameterizedTest
+    @CsvSource({"GET n,[null]", "INCR n,[1]"})
+    void aProgramRunsAgainIfAReplacedHomeAnswersWithAFault(String command, String reply) {
+        redis.loseCommands(_ -> true);
+        lines.hold(FromHome.Ended.class::isInstance);
+        send(command);
+        redis.pass(MOMENT);
+        redis.loseCommands(_ -> false);
+
+        lines.passOverTo("c");
+        lines.release();
+
+        assertThat(client.read()).isEqualTo(reply);
+        assertThat(lines.sentTo()).containsExactly("a", "c");
+    }
+
     private String execLosing(Class<?> lost, String... commands) {
         lines.hold(lost::isInstance);
         return execAndBreak(commands);
