@@ -184,11 +184,16 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
         Awaited call = awaited.get();
         if (call != null
                 && nowNanos - call.sentNanos > OVERDUE_NANOS
-                && (call.hasTicket || call.replica.isSilent() || followsFarHome())
+                && (call.hasTicket || isGone(call.replica) || followsFarHome())
                 && giveUp(call)) {
             call.onSilence.run();
         }
         decide(List::of, nextLookNanos(nowNanos));
+    }
+
+    /** A call that was made just after its connection broke waits for the next connection, which may never come. */
+    private boolean isGone(ReplicaClient replica) {
+        return replica.isSilent() || (!replica.isReachable() && targets.topology().needsQuorum(operation.level()));
     }
 
     /** A guest never takes a home for silent, so it has to ask whether the home's own region has replaced it. */

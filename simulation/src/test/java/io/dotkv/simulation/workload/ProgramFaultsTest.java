@@ -1,5 +1,6 @@
 package io.dotkv.simulation.workload;
 
+import io.dotkv.kernel.PartitionRule;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.cluster.api.state.DatabaseRegion;
@@ -110,6 +111,10 @@ class ProgramFaultsTest {
     void whenEachHashTagHasItsOwnHome(Fault fault) {
         c = SimulatedCluster.of(5);
         hasTags = true;
+        c.await(new DatabaseAdmin(c.node("n1").machine().endpoint().services().members())
+                .setRule(DATABASE, PartitionRule.SLOT));
+        c.passUntil(() -> c.layout().rules().of(DATABASE) == PartitionRule.SLOT);
+        c.pass(5 * SECOND);
         String home = c.node("n1")
                 .replication()
                 .home()
