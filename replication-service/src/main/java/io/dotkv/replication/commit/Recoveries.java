@@ -1,5 +1,7 @@
 package io.dotkv.replication.commit;
 
+import java.util.LinkedHashSet;
+import com.google.common.collect.Lists;
 import io.dotkv.replication.api.Consistency;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
@@ -68,6 +70,10 @@ private static final int MANY_FAILURES = 50;
 
     private boolean isListing;
 private int failures;
+/** The batches that the storage held at a wall time. */
+private Set<BatchId> watched = Set.of();
+
+private long watchedMillis;
 
     private record Kind(List<Integer> members, Quorum joint, HomeEpoch epoch) {}
 
@@ -112,12 +118,14 @@ void refused(BatchHeader batch) {
             return;
         }
         isListing = true;
+long askedMillis = port.clock().wallMillis();
         ReplicaClient.onEnd(
                 storage.call(new BatchCall.ListHeld(port.clock().monotonicNanos() + OVERDUE_NANOS)),
                 outcome -> scheduler.execute(() -> {
                     isListing = false;
                     if (outcome instanceof Outcome.Done<List<BatchCall.HeldHeader>>(List<BatchCall.HeldHeader> all)) {
-                        SortedMap<PartitionId, HomeEpoch> due = new TreeMap<>();
+                        noteApplied(Lists.transform(all, held -> held.header().id()), askedMillis);
+SortedMap<PartitionId, HomeEpoch> due = new TreeMap<>();
                         all.stream()
                                 .filter(held -> !isBeingSent.test(held.header().id()) && isDue(held))
                                 .forEach(held -> held.header()
@@ -128,7 +136,15 @@ void refused(BatchHeader batch) {
                 }));
     }
 
-    private boolean isDue(BatchCall.HeldHeader held) {
+    private void noteApplied(List<BatchId> held, long askedMillis) {
+if (Collections.disjoint(watched, held)) {
+Objects.requireNonNull(port.topology().get()).all().getFirst().hasApplied(held.isEmpty() ? askedMillis : watchedMillis);
+watched = new LinkedHashSet<>(held);
+watchedMillis = askedMillis;
+}
+}
+
+private boolean isDue(BatchCall.HeldHeader held) {
         Actor origin = held.header().id().origin();
         Topology topology = electorates().topology();
         ReplicaClient home = topology.numbered(origin.node());

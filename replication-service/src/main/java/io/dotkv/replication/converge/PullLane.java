@@ -1,5 +1,6 @@
 package io.dotkv.replication.converge;
 
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.ReplicationPorts;
@@ -179,11 +180,11 @@ final class PullLane {
         Pull pull = rules.pull(
                 current, node, part.partitions(), ended -> ports.scheduler().execute(() -> ended(node, part, ended)));
         running.put(node, new Running(pull, part, nowNanos()));
-        pull.start(
+        long wallMillis = ports.clock().wallMillis();
+pull.start(
                 current.placement(),
                 number.getAsInt(),
-                part.partitions(),
-                ports.clock().wallMillis());
+                part.partitions(), current.supports(Feature.BATCHES) ? current.all().getFirst().timeOfClocks(wallMillis) : wallMillis);
     }
 
     /**

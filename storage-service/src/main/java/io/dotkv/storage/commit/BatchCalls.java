@@ -62,7 +62,7 @@ public final class BatchCalls {
                         shard -> take(
                                 it.placement(),
                                 it.batch().header().partitions(),
-                                () -> held.restore(it.batch(), shard))));
+                                () -> held.restore(it.batch(), shard))).whenComplete((_, _) -> held.stored(it.batch().id())));
             case BatchCall.Accept it ->
                 it.answeredBy(atAllShards(
                         state,

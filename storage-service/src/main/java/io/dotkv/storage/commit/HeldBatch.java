@@ -1,5 +1,6 @@
 package io.dotkv.storage.commit;
 
+import io.dotkv.storage.program.RecordSlots;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.CommandBatch;
 import java.util.concurrent.CompletableFuture;
@@ -9,8 +10,10 @@ import org.jspecify.annotations.Nullable;
 final class HeldBatch {
     static final long UNWRITTEN = Long.MAX_VALUE;
 
-    final int slot;
+    final RecordSlots slots;
+final int slot;
     final long bytes;
+final long takenNanos;
     /** Null unless this process has sealed the batch. */
     final @Nullable TentativeBatch own;
     /** Completes when readers see the writes, or the batch is {@link #gone}. */
@@ -25,10 +28,14 @@ final class HeldBatch {
     /** Counts the batches of the storage in the order in which their rows were written. */
     long writeNumber = UNWRITTEN;
 
-    boolean isStable;
+    boolean isLoaded;
+boolean isStored;
+boolean isStable;
     long sinceNanos;
 
-    HeldBatch(CommandBatch batch, int slot, @Nullable TentativeBatch own, long nowNanos) {
+    HeldBatch(CommandBatch batch, RecordSlots slots, int slot, @Nullable TentativeBatch own, long nowNanos) {
+this.slots = slots;
+this.takenNanos = nowNanos;
         this.batch = batch;
         this.bytes = batch.weightBytes();
         this.slot = slot;
@@ -45,7 +52,12 @@ final class HeldBatch {
         return !visible.isDone() && !isTentative();
     }
 
-    boolean uses(PartitionId partition) {
+    /** Whether the batch waits for this storage, and not for its home. */
+boolean isInWork() {
+return (own == null && !isLoaded && !isStored) || (applying != null && !applying.isDone());
+}
+
+boolean uses(PartitionId partition) {
         return batch.header().terms().containsKey(partition);
     }
 }

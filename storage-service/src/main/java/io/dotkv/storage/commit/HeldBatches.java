@@ -1,5 +1,8 @@
 package io.dotkv.storage.commit;
 
+import io.dotkv.storage.api.engine.RebuildKeys;
+import java.util.stream.IntStream;
+import io.dotkv.storage.assigned.StorageState;
 import com.google.common.collect.Iterables;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
@@ -31,14 +34,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The durable state of a storage's {@link BatchAcceptor}, with the contents of its batches and their receipts. The
- * batches are {@link RecordSlots} of kind 251. The terms are of kind 250, with the partition as the slot: the promised
+ * batches are {@link RecordSlots} of the kinds 240 to 247, by shard. The terms are of kind 250, with the partition as the slot: the promised
  * term, the accepted one, and a CRC-32C.
  *
  * <p>A method with a {@link Shard} is for a task, and stages its changes there. A task that changes terms runs at all
  * shards, so that the disk gets all changes in their order. Any thread.
  */
 public final class HeldBatches {
-    private static final int BATCH_RECORDS = 251;
+    private static final long OLD_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final int TERM_RECORDS = 250;
     private static final long MAX_BYTES = 64 << 20;
     private static final long RECEIPT_BYTES = 4 << 20;
@@ -47,7 +50,8 @@ public final class HeldBatches {
     private final BatchAcceptor acceptor = new BatchAcceptor();
     private final ReceiptTable receipts = new ReceiptTable(RECEIPT_BYTES);
     private final LinkedHashMap<BatchId, HeldBatch> byId = new LinkedHashMap<>();
-    private final RecordSlots batchRecords;
+    private final List<RecordSlots> batchRecords;
+private final int shards;
     private final RecordSlots termRecords;
     private final Clock clock;
     private final Scheduler timer;
@@ -58,15 +62,17 @@ public final class HeldBatches {
     private boolean isTicking;
     private boolean isClosed;
 
-    public HeldBatches(Engine engine, EngineHealth engineHealth, Clock clock, Scheduler timer) {
-        this.batchRecords = new RecordSlots(engine, engineHealth, BATCH_RECORDS);
+    public HeldBatches(Engine engine, EngineHealth engineHealth, Clock clock, Scheduler timer, int shards) {
+this.shards = shards;
+this.batchRecords = IntStream.range(0, RebuildKeys.SHARD_KINDS).mapToObj(shard -> new RecordSlots(engine, engineHealth, RebuildKeys.kindOfShard(shard))).toList();
         this.termRecords = new RecordSlots(engine, engineHealth, TERM_RECORDS);
         this.clock = clock;
         this.timer = timer;
     }
 
-    /** Reads what earlier processes have left. */
-    public synchronized void start() {
+    /** Reads what earlier processes have left. Returns false if some of it is damaged. */
+public synchronized boolean start() {
+boolean isWhole =
         termRecords.load("a term", (partition, record) -> {
             ByteReader reader = ByteReader.checked(record.array());
             acceptor.merge(
@@ -74,19 +80,25 @@ public final class HeldBatches {
                     new TermState(Term.readFrom(reader), Term.readFrom(reader)),
                     new Storing(null));
         });
-        batchRecords.load("a batch of commands", (slot, record) -> {
-            CommandBatch batch = CommandBatch.decode(record);
-            HeldBatch twin = byId.get(batch.id());
-            if (twin != null && !firstTerm(batch).isAfter(firstTerm(twin.batch))) {
-                batchRecords.release(slot);
-                return;
-            } else if (twin != null) {
-                remove(twin);
-            }
-            acceptor.load(batch.header());
-            add(new HeldBatch(batch, slot, null, clock.monotonicNanos()));
-        });
-    }
+        for (RecordSlots slots : batchRecords) {
+isWhole &= slots.load("a batch of commands", (slot, record) -> load(new HeldBatch(CommandBatch.decode(record), slots, slot, null, clock.monotonicNanos())));
+}
+return isWhole;
+}
+
+/** An obsolete record can have the same batch in an earlier term. */
+private void load(HeldBatch found) {
+HeldBatch twin = byId.get(found.batch.id());
+if (twin != null && !firstTerm(found.batch).isAfter(firstTerm(twin.batch))) {
+found.slots.release(found.slot);
+return;
+} else if (twin != null) {
+remove(twin);
+}
+found.isLoaded = true;
+acceptor.load(found.batch.header());
+add(found);
+}
 
     private static Term firstTerm(CommandBatch batch) {
         return batch.header().terms().values().asList().getFirst();
@@ -140,7 +152,7 @@ public final class HeldBatches {
     private void remove(HeldBatch held) {
         if (byId.remove(held.batch.id(), held)) {
             acceptor.forget(held.batch.id());
-            batchRecords.release(held.slot);
+            held.slots.release(held.slot);
             bytes -= held.bytes;
             isEmpty = byId.isEmpty();
             held.visible.complete(true);
@@ -151,14 +163,23 @@ public final class HeldBatches {
     private void store(CommandBatch batch, @Nullable TentativeBatch own, Shard shard) {
         HeldBatch held = byId.get(batch.id());
         if (held == null) {
-            held = new HeldBatch(batch, batchRecords.take(), own, clock.monotonicNanos());
+            RecordSlots slots = batchRecords.get(StorageState.shardOf(batch.header().partitions().first(), shards) % RebuildKeys.SHARD_KINDS);
+held = new HeldBatch(batch, slots, slots.take(), own, clock.monotonicNanos());
             add(held);
         }
         held.batch = batch;
-        shard.alsoPut(batchRecords.keyOf(held.slot), batch.encode().array());
+        shard.alsoPut(held.slots.keyOf(held.slot), batch.encode().array());
     }
 
-    synchronized TermState termsOf(PartitionId partition) {
+    /** The record of a batch is durable. */
+synchronized void stored(BatchId id) {
+HeldBatch held = byId.get(id);
+if (held != null) {
+held.isStored = true;
+}
+}
+
+synchronized TermState termsOf(PartitionId partition) {
         return acceptor.termsOf(partition);
     }
 
@@ -219,7 +240,7 @@ public final class HeldBatches {
         long nowNanos = clock.monotonicNanos();
         List<BatchCall.HeldHeader> headers = new ArrayList<>();
         for (HeldBatch held : which(test)) {
-            held.sinceNanos = isRecovering ? nowNanos : held.sinceNanos;
+            held.sinceNanos = isRecovering || held.isInWork() ? nowNanos : held.sinceNanos;
             headers.add(new BatchCall.HeldHeader(held.batch.header(), held.isTentative(), nowNanos - held.sinceNanos));
         }
         return headers;
@@ -321,8 +342,13 @@ public final class HeldBatches {
         return dots;
     }
 
-    private void tickLater() {
-        if (!isTicking && !isClosed && (!isEmpty || batchRecords.hasObsolete())) {
+    /** Whether a batch of this partition has not been applied for so long that a value which it renews can seem expired. */
+public boolean hidesOld(PartitionId partition) {
+return !which(each -> each.isHidden() && each.uses(partition) && (each.isLoaded || clock.monotonicNanos() - each.takenNanos > OLD_NANOS)).isEmpty();
+}
+
+private void tickLater() {
+        if (!isTicking && !isClosed && (!isEmpty || Iterables.any(batchRecords, RecordSlots::hasObsolete))) {
             isTicking = true;
             timer.schedule(this::tick, TICK_NANOS);
         }
@@ -331,7 +357,7 @@ public final class HeldBatches {
     private void tick() {
         which(HeldBatch::isTentative)
                 .forEach(held -> Objects.requireNonNull(held.own).endOverdue(clock.monotonicNanos()));
-        batchRecords.deleteObsolete();
+        batchRecords.forEach(RecordSlots::deleteObsolete);
         synchronized (this) {
             isTicking = false;
             tickLater();
@@ -350,6 +376,6 @@ public final class HeldBatches {
                 held.own.failed("the storage has stopped");
             }
         }
-        batchRecords.deleteObsolete();
+        batchRecords.forEach(RecordSlots::deleteObsolete);
     }
 }

@@ -1,5 +1,6 @@
 package io.dotkv.storage.commit;
 
+import io.dotkv.storage.api.BatchId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.CommandBatch;
 import io.dotkv.storage.api.Outcome;
@@ -21,7 +22,8 @@ final class RecordTask<T> implements Task {
     private final CompletableFuture<Outcome<T>> answer = new CompletableFuture<>();
     private @Nullable Outcome<T> result;
     private List<PartitionId> partitions = List.of();
-    private long sizeBytes;
+    private @Nullable BatchId stored;
+private long sizeBytes;
     private long written;
 
     /** @param body runs under the lock of {@code held}, so that no pull begins between its checks and its changes */
@@ -34,6 +36,7 @@ final class RecordTask<T> implements Task {
     RecordTask<T> holding(CommandBatch batch) {
         partitions = batch.header().partitions().asList();
         sizeBytes = batch.weightBytes();
+stored = batch.id();
         return this;
     }
 
@@ -74,6 +77,9 @@ final class RecordTask<T> implements Task {
     @Override
     public void durable() {
         held.synced(written);
+if (stored != null) {
+held.stored(stored);
+}
         answer.complete(Objects.requireNonNull(result));
     }
 

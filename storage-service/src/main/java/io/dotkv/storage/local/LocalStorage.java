@@ -153,7 +153,7 @@ public final class LocalStorage implements Storage {
                 shards,
                 loss);
         HeldBatches held = new HeldBatches(
-                engine, engineHealth, environment.clock(), environment.workers().timer());
+                engine, engineHealth, environment.clock(), environment.workers().timer(), shards.size());
         BatchPorts ofBatches = new BatchPorts(
                 held,
                 programs,
@@ -164,7 +164,7 @@ public final class LocalStorage implements Storage {
         this.batches = new BatchCalls(ofBatches);
         this.waits = new BatchWaits(ofBatches);
         opener.onOpen(replica -> {
-            replica.maintenance().awaitBatches(() -> held.unappliedOrigins(replica.partition()));
+            replica.maintenance().awaitBatches(() -> held.unappliedOrigins(replica.partition()), () -> held.hidesOld(replica.partition()));
             replica.rollbackLog().alsoCover(programs::isUndecided, () -> hasStuckProgram(replica));
             replica.countConflictsIn(farConflicts);
             replica.expiry().readAheadBy(keys -> rowReaders.fetches().readAhead(keys, _ -> replica.partition()));
@@ -181,7 +181,9 @@ public final class LocalStorage implements Storage {
                 new Caches(engine, environment.clock(), settings.replicas().summaryBytes());
         this.commands = new CommandCalls(ofBatches, batches.home(), room::isLeft, caches);
         programs.start();
-        held.start();
+        if (!held.start()) {
+opener.distrustDisk();
+}
         shards.forEach(Shard::start);
         this.periodic = new PeriodicWork(environment, engineHealth, assigned, loss, readers);
         periodic.start(settings, room);
@@ -251,7 +253,7 @@ public final class LocalStorage implements Storage {
                         row -> it.placement() != 0 && row.bytes().startsWith(it.prefix()),
                         it.mayBeStale(),
                         it.deadlineNanos(),
-                        () -> answer(state -> snapshotReads.scan(state, it))));
+                        () -> answer(state -> snapshotReads.scan(state, it, exportCheck(state)))));
             case Requests.Clocks it ->
                 it.answeredBy(after(
                         it.partitions().isEmpty() ? waits.briefly(_ -> true) : null,

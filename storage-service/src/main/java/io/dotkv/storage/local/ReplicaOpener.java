@@ -42,6 +42,7 @@ final class ReplicaOpener {
     private final List<HotRowTable> tables;
 
     private Consumer<Replica> onOpen = _ -> {};
+private boolean isDistrusted;
 
     /**
      * @param isAccepted whether somebody has said that the data is the newest there is
@@ -65,7 +66,12 @@ final class ReplicaOpener {
         onOpen = listener;
     }
 
-    /** Those that the storage holds no longer. */
+    /** Has each replica that is opened catch up before it votes. */
+void distrustDisk() {
+isDistrusted = true;
+}
+
+/** Those that the storage holds no longer. */
     ReleasedReplicas released() {
         return released;
     }
@@ -86,7 +92,7 @@ final class ReplicaOpener {
             if (replica != null) {
                 held.add(replica);
             } else if (!released.contains(partition.partition())) {
-                Replica opened = open(partition, assignment, losesVote, batch);
+                Replica opened = open(partition, assignment, losesVote || isDistrusted, batch);
                 opened.localWrites().continuesAfter(released.issuedIn(partition.partition()));
                 held.add(opened);
             }

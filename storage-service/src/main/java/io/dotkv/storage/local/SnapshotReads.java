@@ -93,7 +93,7 @@ final class SnapshotReads {
         List.copyOf(sessions).forEach(PullSession::stop);
     }
 
-    CompletionStage<Outcome<RowPage>> scan(StorageState state, Requests.Scan request) {
+    CompletionStage<Outcome<RowPage>> scan(StorageState state, Requests.Scan request, ExportCheck check) {
         Refusal refusal = refusalOfScan(state, request);
         if (refusal != null) {
             return refused(refusal);
@@ -111,11 +111,12 @@ final class SnapshotReads {
                         : page(state, frozen, request, scanner));
             }
         };
-        var _ = limited(
+        boolean needsCheck = request.placement() != 0 && !request.mayBeStale();
+var _ = limited(
                         state,
                         scans,
                         "too many scans run at once on this node",
-                        () -> withSnapshots(state, wanted, page))
+                        () -> withSnapshots(state, wanted, frozen -> (needsCheck ? check.showsOnlyCommitted(partition -> request.partitions().isEmpty() || request.partitions().contains(partition)) : CompletableFuture.completedFuture(true)).thenCompose(mayShow -> mayShow ? page.apply(frozen) : refused(state.recovers()))))
                 .whenComplete((done, failure) -> {
                     if (failure == null) {
                         answer.complete(done);

@@ -54,11 +54,12 @@ public final class RecordSlots {
     }
 
     /**
-     * Reads the records that earlier processes have left, and skips damaged ones.
+     * Reads the records that earlier processes have left, and returns false if it has skipped damaged ones.
      *
      * @param subject names one record in the log
      */
-    public synchronized void load(String subject, Loader loader) {
+    public synchronized boolean load(String subject, Loader loader) {
+boolean isWhole = true;
         try (Cursor records = engine.scan(start, end)) {
             while (records.next()) {
                 int slot = ByteBuffer.wrap(records.key()).getInt(start.length);
@@ -71,13 +72,16 @@ public final class RecordSlots {
                     }
                 } catch (MalformedException e) {
                     LOG.warn("The record of {} is damaged: {}", subject, e.getMessage());
+isWhole = false;
                     obsolete.add(slot);
                 }
             }
         } catch (DamagedDataException e) {
             LOG.warn("The record of {} is damaged: {}", subject, e.getMessage());
+isWhole = false;
         }
-    }
+    return isWhole;
+}
 
     /** A free slot. The caller stores its record. */
     public synchronized int take() {

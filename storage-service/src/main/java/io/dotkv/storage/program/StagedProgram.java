@@ -39,6 +39,7 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
     private final List<Runnable> waiting = new ArrayList<>(0);
     private volatile State state = State.OPEN;
     private volatile boolean isShown;
+private volatile boolean isSealed;
     private long heldBytes;
     private int idleTicks;
     private ProgramRecords.@Nullable Stored record;
@@ -67,6 +68,7 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
     public static StagedProgram ofBatch() {
         StagedProgram program = new StagedProgram(0);
         program.state = State.ENDING;
+program.seal();
         return program;
     }
 
@@ -74,7 +76,16 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
         return holder;
     }
 
-    State state() {
+    void seal() {
+isSealed = true;
+}
+
+/** Whether the writes have been proposed for a commit. */
+boolean isSealed() {
+return isSealed;
+}
+
+State state() {
         return state;
     }
 

@@ -88,6 +88,7 @@ public final class StagedPrograms implements Holders.Programs {
 
     private final AtomicLong heldBytes = new AtomicLong();
     private final AtomicLong undone = new AtomicLong();
+private final AtomicLong voided = new AtomicLong();
     private boolean isTicking;
     private boolean isClosed;
 
@@ -174,7 +175,12 @@ public final class StagedPrograms implements Holders.Programs {
         return undone.get();
     }
 
-    synchronized boolean isClosed() {
+    /** How many of the undone programs were sealed. */
+long voided() {
+return voided.get();
+}
+
+synchronized boolean isClosed() {
         return isClosed;
     }
 
@@ -292,8 +298,10 @@ public final class StagedPrograms implements Holders.Programs {
     /** Ends the writes of a program. Undoes it instead, and returns false, unless they are those that are named. */
     public boolean seal(StagedProgram program, ProgramId id, int writes) {
         boolean isSealed = program.isMeantBy(id, writes) && beginEnd(program);
-        if (!isSealed) {
-            undo(program);
+        if (isSealed) {
+program.seal();
+} else {
+undo(program);
         }
         return isSealed;
     }
@@ -391,6 +399,7 @@ public final class StagedPrograms implements Holders.Programs {
 
     private void undone(StagedProgram program) {
         undone.incrementAndGet();
+voided.addAndGet(program.isSealed() ? 1 : 0);
         moved(program, State.ENDING, State.UNDONE);
     }
 

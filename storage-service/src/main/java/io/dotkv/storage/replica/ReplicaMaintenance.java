@@ -1,5 +1,6 @@
 package io.dotkv.storage.replica;
 
+import java.util.function.BooleanSupplier;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
@@ -52,6 +53,7 @@ public final class ReplicaMaintenance {
     private @Nullable Agreed lastAgreed;
     private DotSet lastClock = DotSet.EMPTY;
     private long lastClockNanos;
+private BooleanSupplier mayLackRenewal = () -> false;
     private Supplier<DotSet> unapplied = () -> DotSet.EMPTY;
     private volatile boolean watched;
     private volatile Isolation isolation = Isolation.NONE;
@@ -184,8 +186,14 @@ public final class ReplicaMaintenance {
         }
     }
 
-    /** Sets who knows a dot of each actor with batches that are held and not applied. Those actors are not retired. */
-    public void awaitBatches(Supplier<DotSet> origins) {
+    /**
+     * Sets who knows of the batches that are held and not applied.
+     *
+     * @param origins gives a dot of each of their actors, which must not be retired
+     * @param areOld whether they may renew a value that seems to have expired
+     */
+public void awaitBatches(Supplier<DotSet> origins, BooleanSupplier areOld) {
+mayLackRenewal = areOld;
         unapplied = origins;
     }
 
@@ -252,10 +260,7 @@ public final class ReplicaMaintenance {
      */
     public int expire(long wallMillis, int limit, Consumer<Key> onDamage) {
         Actor own = sweepingActor();
-        if (own == null) {
-            return 0;
-        }
-        Isolation known = isolation;
+        if (own == null || mayLackRenewal.getAsBoolean()) { return 0; } Isolation known = isolation;
         long everywhere = peers.passedEverywhere(wallMillis, rows.clock());
         Passed passed = new Passed(
                 everywhere,

@@ -36,7 +36,9 @@ final class LogRebuild {
                 engineParts.add(Byte.toUnsignedInt(key[RebuildKeys.recordOfStorage().length]));
             }
         } else if (Arrays.compareUnsigned(key, RebuildKeys.startOfStorage()) >= 0) {
-            losesKeptWrites = true;
+            // Terms and batches of commands go with the kept writes.
+losesKeptWrites = true;
+losesId = true;
         } else {
             partitions.add(LiveBytes.prefixOf(key));
         }

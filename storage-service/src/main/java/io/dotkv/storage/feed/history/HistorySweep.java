@@ -60,6 +60,9 @@ public final class HistorySweep {
 
         Dot next(Actor own);
 
+/** False while a write of the row may still be undone. */
+boolean mayRewrite(Key key);
+
         /** Replaces the leaves of a row, with the next dot. */
         void rewrite(Actor own, Key key, Row row, List<Leaf> leaves);
     }
@@ -145,7 +148,10 @@ public final class HistorySweep {
             while (found && spent < limit) {
                 Key key = EngineKeys.keyOf(records.key());
                 Dot dot = HistoryRecord.dotOf(key);
-                deletedUpTo = key.bytes();
+                if (deletable.contains(dot) && !rows.mayRewrite(key)) {
+return spent;
+}
+deletedUpTo = key.bytes();
                 if (deletable.contains(dot)) {
                     Row row = PartitionStore.decode(key, records.value());
                     rows.rewrite(own, key, row, List.of());

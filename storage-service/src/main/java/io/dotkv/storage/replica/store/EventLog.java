@@ -142,7 +142,11 @@ public final class EventLog {
 
     /** Drops the records of these events with the next batch. */
     public void prune(DotSet confirmed) {
-        DotSet news = firstKept.get() == null ? recorded(confirmed) : DotSet.EMPTY;
+        Dot kept = firstKept.get();
+DotSet news = recorded(confirmed);
+if (kept != null) {
+news = news.minus(DotSet.upTo(kept.actor(), clock.highest(kept.actor())).minus(DotSet.upTo(kept.actor(), kept.counter())).with(kept));
+}
         if (!news.isEmpty()) {
             leaving = leaving.union(news);
             pruned = pruned.union(news);

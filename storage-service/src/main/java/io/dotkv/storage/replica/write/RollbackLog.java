@@ -106,9 +106,9 @@ public final class RollbackLog {
         return isOpen(row) || isUndecided.test(row);
     }
 
-    /** Whether a program is open, or has been tentative for a while. */
+    /** Whether a program has been waiting for a while, as one does before it is undone. */
     public boolean expectsUndo() {
-        return hasOpenPrograms() || isAnyStuck.getAsBoolean();
+        return isAnyStuck.getAsBoolean();
     }
 
     private boolean isOpen(Key row) {

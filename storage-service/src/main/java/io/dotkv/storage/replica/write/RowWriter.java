@@ -1,5 +1,6 @@
 package io.dotkv.storage.replica.write;
 
+import io.dotkv.storage.hold.Holders;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.AttemptFacts;
 import io.dotkv.kernel.Bytes;
@@ -114,7 +115,12 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
         return holds;
     }
 
-    public Staging staging() {
+    @Override
+public boolean mayRewrite(Key key) {
+return Holders.mayRewrite(holds, key);
+}
+
+public Staging staging() {
         return staging;
     }
 

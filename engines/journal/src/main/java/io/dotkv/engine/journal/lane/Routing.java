@@ -4,7 +4,7 @@ import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.RebuildKeys;
 import java.util.BitSet;
 
-/** Finds out which lanes a batch changes. A key belongs to the lane of its partition, or else to lane 0. */
+/** Finds out which lanes a batch changes. A key belongs to the lane of its partition or shard, or else to lane 0. */
 final class Routing implements Engine.Changes {
     /** What {@link #laneOf(byte[], byte[], int)} answers for a range of more than one partition. */
     static final int SEVERAL = -1;
@@ -30,7 +30,7 @@ final class Routing implements Engine.Changes {
 
     /** The lane of the keys with this {@linkplain RebuildKeys#prefixOf prefix}. */
     static int laneOfPrefix(int prefix, int count) {
-        return count > 1 && RebuildKeys.isOfPartition(prefix) ? (prefix >>> Byte.SIZE) % count : 0;
+        return count == 1 ? 0 : (RebuildKeys.isOfPartition(prefix) ? prefix >>> Byte.SIZE : Math.max(0, RebuildKeys.shardOf(prefix))) % count;
     }
 
     /** The lane of all keys in a range, or {@link #SEVERAL}. */
@@ -41,7 +41,7 @@ final class Routing implements Engine.Changes {
     /** Below all numbers of partitions, and not {@link #SEVERAL}, for what belongs to the storage as a whole. */
     private static int partitionOf(byte[] key) {
         int prefix = RebuildKeys.prefixOf(key);
-        return RebuildKeys.isOfPartition(prefix) ? prefix >>> Byte.SIZE : SEVERAL - 1;
+        return RebuildKeys.isOfPartition(prefix) ? prefix >>> Byte.SIZE : SEVERAL - 2 - RebuildKeys.shardOf(prefix);
     }
 
     BitSet lanes() {
