@@ -57,6 +57,8 @@ public final class TicketClients implements CheckedClients {
     @Override
     public void end() {
         isOver = true;
+        // A replica removes an expired lease only when its own clock agrees.
+        rounds.setClocksAlike();
     }
 
     @Override
