@@ -1,5 +1,6 @@
 package io.dotkv.simulation.scenario;
 
+import io.dotkv.storage.api.BatchCall;
 import static io.dotkv.simulation.SimulatedCluster.MILLI;
 import static io.dotkv.simulation.SimulatedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -56,6 +57,7 @@ class BatchesTest {
     private boolean losesBatches;
     private boolean losesNews;
     private boolean losesPulls;
+private boolean losesRecoveries;
     private String deaf = "";
     private Room roomOfOthers = Room.UNLIMITED;
     private boolean isBusy;
@@ -83,7 +85,7 @@ class BatchesTest {
                                 BatchFaults.withoutNews(real, () -> losesNews && !caller.equals(node)),
                                 () -> losesBatches || node.name().equals(deaf))
                         .on(Requests.Apply.class, call -> node.name().equals(deaf) ? BatchFaults.lost() : real.call(call))
-                        .on(Requests.Absorb.class, call -> losesPulls ? BatchFaults.lost() : real.call(call));
+                        .on(BatchCall.Prepare.class, call -> losesRecoveries ? BatchFaults.lost() : real.call(call)).on(Requests.Absorb.class, call -> losesPulls ? BatchFaults.lost() : real.call(call));
             }
         }));
         c.commanded("k");
@@ -99,6 +101,7 @@ class BatchesTest {
     }
 
     private void endFaults() {
+losesRecoveries = false;
         losesBatches = false;
         losesNews = false;
         losesPulls = false;
@@ -157,7 +160,37 @@ class BatchesTest {
         assertThat(List.of("n2", "n3")).map(node -> c.node(node).has("k")).containsOnly(List.of("v"));
     }
 
-    /** @param missing the node that does not even get the batch; empty for none */
+    @Test
+void noSweepRemovesAValueThatAnUnappliedBatchHasMadePermanent() {
+start(SimulatedCluster.Setup.of(3));
+run("n1", "set v px 5000");
+c.pass(SECOND);
+deaf = "n3";
+losesNews = true;
+losesPulls = true;
+assertThat(run("n1", "persist")).isEqualTo(Reply.of(1));
+c.node("n1").kill();
+losesPulls = false;
+losesRecoveries = true;
+c.pass(90 * SECOND);
+endFaults();
+
+assertThat(run("n2", "get")).isEqualTo(Reply.text("v"));
+}
+
+@Test
+void aScanShowsNoWriteOfAnUndecidedBatch() {
+start(SimulatedCluster.Setup.of(3));
+losesBatches = true;
+losesRecoveries = true;
+var _ = begin("n1", "set v");
+c.pass(2 * SECOND);
+ScriptedNode reader = c.node("n1");
+
+assertThat(c.done(reader.replication().scan(new Operation.Scan(Bytes.EMPTY, Optional.empty(), 10, Consistency.QUORUM, reader.deadlineNanos()))).entries()).isEmpty();
+}
+
+/** @param missing the node that does not even get the batch; empty for none */
     private void acknowledgeUnapplied(String missing) {
         deaf = missing;
         losesNews = true;
