@@ -40,7 +40,7 @@ final class CommandRounds {
         this(ports, new RedisSessions(ports));
     }
 
-    private CommandRounds(ClientPorts ports, RedisSessions sessions) {
+    CommandRounds(ClientPorts ports, RedisSessions sessions) {
         this.ports = ports;
         this.sessions = sessions;
     }

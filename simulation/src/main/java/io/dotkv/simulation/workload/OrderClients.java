@@ -19,6 +19,9 @@ public final class OrderClients implements CheckedClients {
     /** A fault comes at each multiple of this time. */
     public static final long PERIOD_NANOS = 15_000 * ClientPorts.MILLI;
 
+    /** The default of a node. A shorter deadline would end before the latches of a dead node do. */
+    private static final long DEADLINE_NANOS = 5_000 * ClientPorts.MILLI;
+
     private static final long BUSY_NANOS = 300 * ClientPorts.MILLI;
     private static final int BUSY_CLIENTS = 9;
     private static final long TAKEOVER_NANOS = 2_000 * ClientPorts.MILLI;
@@ -36,7 +39,7 @@ public final class OrderClients implements CheckedClients {
      */
     public OrderClients(ClientPorts ports, boolean hasHome) {
         this.ports = ports.inOneRegion();
-        this.rounds = new CommandRounds(this.ports);
+        this.rounds = new CommandRounds(this.ports, new RedisSessions(this.ports, DEADLINE_NANOS, true));
         this.history = LinearHistory.duringFaults(ports.history(), hasHome);
     }
 
