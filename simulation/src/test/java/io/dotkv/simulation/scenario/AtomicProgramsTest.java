@@ -255,14 +255,14 @@ class AtomicProgramsTest {
     }
 
     @Test
-    void aJobCostsOneCallToEachReplicaAndOneSyncOfEachDiskForEachScript() {
+    void aJobCostsOneBatchToEachReplicaAndOneSyncOfEachDiskForEachScript() {
         start(SimulatedCluster.Setup.of(3));
         takeLease("n1");
         runJob();
 
         assertThat(applies).isEqualTo(4);
         assertThat(deltas / 2).isLessThanOrEqualTo(15);
-        assertThat(2 * remoteCalls).as("messages").isLessThanOrEqualTo(12);
+        assertThat(2 * remoteCalls).as("messages, with the news of both commits").isLessThanOrEqualTo(16);
         assertThat(syncs).isEqualTo(6);
     }
 

@@ -293,7 +293,7 @@ assertThat(c.done(reader.replication().scan(new Operation.Scan(Bytes.EMPTY, Opti
     }
 
     @Test
-    void ifBothOtherReplicasAreFullAWriteIsNotAppliedAndReadsAndDeletesGoOn() {
+    void ifBothOtherReplicasAreFullAWriteIsRefusedAndReadsAndDeletesGoOn() {
         start(SimulatedCluster.Setup.of(3));
         run("n1", "set old");
         c.pass(SECOND);
@@ -302,10 +302,11 @@ assertThat(c.done(reader.replication().scan(new Operation.Scan(Bytes.EMPTY, Opti
         CompletionStage<Reply> write = begin("n1", "set " + "v".repeat(1_000));
         c.pass(20 * MILLI);
         CompletionStage<Reply> read = begin("n1", "get");
-        c.pass(2 * SECOND);
+        c.pass(500 * MILLI);
 
         assertThat(read).isCompletedWithValue(Reply.text("old"));
-        assertThat(c.await(write)).asString().contains("NotApplied");
+        assertThat(write).isDone();
+        assertThat(c.await(write)).asString().contains("NotApplied", Room.FULL);
         assertThat(run("n1", "del")).isEqualTo(Reply.of(1));
         endFaults();
         c.settle();

@@ -3,6 +3,7 @@ package io.dotkv.simulation.unbatched;
 import com.google.common.collect.Lists;
 import io.dotkv.cluster.api.Cluster;
 import io.dotkv.cluster.api.ClusterView;
+import io.dotkv.cluster.api.Member;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.Subscription;
 import io.dotkv.simulation.TamperedCluster;
@@ -17,7 +18,7 @@ class Format7 implements FaultHooks {
         return new TamperedCluster(real) {
             @Override
             public CompletionStage<ClusterView> view() {
-                return super.view().thenApply(Format7::older);
+                return super.view().thenApply(Format7.this::older);
             }
 
             @Override
@@ -27,11 +28,15 @@ class Format7 implements FaultHooks {
         };
     }
 
-    private static ClusterView older(ClusterView view) {
+    boolean isUpgraded(Member member) {
+        return false;
+    }
+
+    private ClusterView older(ClusterView view) {
         return new ClusterView(
                 view.self(),
                 view.expect(),
                 view.agreement(),
-                Lists.transform(view.members(), member -> member.withFormat(7)));
+                Lists.transform(view.members(), member -> isUpgraded(member) ? member : member.withFormat(7)));
     }
 }

@@ -26,6 +26,7 @@ import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.HomeEpoch;
 import io.dotkv.storage.api.HomePromise;
 import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
 import java.util.ArrayList;
@@ -71,6 +72,8 @@ class UnbatchedFenceTest {
     private Planted planted = Planted.NOTHING;
     private String deaf = "";
     private boolean losesDeltas;
+    private Runnable afterPull = () -> {};
+
     /** The other nodes find no replica at n1, which does not notice that. */
     private boolean isN1Missed;
 
@@ -183,7 +186,11 @@ class UnbatchedFenceTest {
                         Requests.Absorb.class,
                         call -> node.equals(deaf) || losesDeltas
                                 ? CompletableFuture.completedFuture(Outcome.done(0))
-                                : real.call(call))
+                                : real.call(call).whenComplete((_, _) -> {
+                                    if (node.equals("n2") && call.message() instanceof PullMessage.Rows) {
+                                        afterPull.run();
+                                    }
+                                }))
                 .on(Requests.Apply.class, call -> {
                     deltas.add(call);
                     return node.equals(deaf) || losesDeltas
@@ -200,6 +207,7 @@ class UnbatchedFenceTest {
         hasN1StoodStill = false;
         deaf = "";
         drawing.clear();
+        afterPull = () -> {};
         c.close();
     }
 
@@ -365,8 +373,10 @@ class UnbatchedFenceTest {
         assertThat(run("n2", "incr")).isEqualTo(Reply.of(2));
         drawThroughAllBut("n1");
 
-        // Otherwise n1 may hear of the second attempt, and cancel its own, before anyone pulls that.
-        deaf = "n1";
+        // The upkeep may cancel the first attempt a moment after it has arrived.
+        afterPull = () -> {
+            var _ = begin("n2", "incr", null).thenAccept(replies::add);
+        };
         c.heal();
         c.pass(4 * SECOND);
 

@@ -162,14 +162,12 @@ class PlantedRedisFaultsTest {
                         right -> Command.of(Verbs.named("exists"), right.key())));
     }
 
+    /** The other replicas get the writes of a home only by their pulls. */
     private static FaultHooks withoutMajority() {
         return new FaultHooks() {
             @Override
             public Storage client(NodeId caller, NodeId node, Storage real) {
-                return caller.equals(node) ? real : new TamperedStorage(real).on(BatchCall.Replicate.class, call -> {
-                    var _ = real.call(call);
-                    return BatchFaults.acknowledged(call);
-                });
+                return caller.equals(node) ? real : new TamperedStorage(real).on(BatchCall.Replicate.class, BatchFaults::acknowledged);
             }
         };
     }
