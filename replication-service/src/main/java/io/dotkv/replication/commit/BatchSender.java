@@ -294,12 +294,14 @@ if (lacksRoom || cause == Refusal.Cause.EPOCH_ENDED) {
         if (flight.phase == Phase.STABLE) {
             its.committed.remove(flight.batch.id());
             its.stable.add(flight.batch.id());
+if (flight.batch.isLarge()) {
+send(recoveries.electorates().topology(), member, null, false, nowNanos);
+}
         } else if (flight.phase == Phase.COMMITTED) {
             its.committed.add(flight.batch.id());
             its.unsentNanos = its.hasUnsentCommit ? its.unsentNanos : nowNanos;
             its.hasUnsentCommit = true;
-            if (member == flight.home() || !isBusy || !looksSoon) {
-                send(recoveries.electorates().topology(), member, null, false, nowNanos);
+            if (member == flight.home() || !isBusy || !looksSoon || flight.batch.isLarge()) { send(recoveries.electorates().topology(), member, null, flight.batch.isLarge(), nowNanos);
             }
         }
     }

@@ -28,6 +28,7 @@ import java.util.TreeMap;
  */
 public final class CommandBatch {
     private static final int VERSION = 1;
+private static final int LARGE_BYTES = 256 << 10;
 
     private final BatchHeader header;
     private final long placement;
@@ -73,11 +74,16 @@ public final class CommandBatch {
         return encode().length() + (writes == null ? 0 : writes.weightBytes());
     }
 
-    public Bytes encode() {
+    /** Whether holding the batch for a further moment would cost more than the messages and syncs that end it at once. */
+public boolean isLarge() {
+return encode().length() > LARGE_BYTES;
+}
+
+public Bytes encode() {
         Bytes known = encoded;
         if (known == null) {
             Bytes packed = writes == null ? Bytes.EMPTY : new PackedWrites(writes.all()).encode();
-            ByteWriter writer = new ByteWriter(packed.length() + 8 * header.terms().size() + 64 * (1 + receipts.size()));
+            ByteWriter writer = new ByteWriter(32 + 4 * header.terms().size());
             writer.writeByte(VERSION);
             Encoding.writeDot(writer, new Dot(id().origin(), id().number()));
             writer.writeVarint(placement);
@@ -86,17 +92,26 @@ public final class CommandBatch {
                 writer.writeVarint(partition.number());
                 term.writeTo(writer);
             });
-            writer.writeBytes(packed);
-            writer.writeVarint(receipts.size());
-            receipts.forEach(receipt -> receipt.writeTo(writer));
-            writer.writeChecksum();
-            known = Bytes.wrap(writer.toByteArray());
+            writer.writeVarint(packed.length());
+ByteWriter tail = new ByteWriter(1 + 32 * receipts.size());
+tail.writeVarint(receipts.size());
+receipts.forEach(receipt -> receipt.writeTo(tail));
+known = checked(writer.toByteArray(), packed.array(), tail.toByteArray());
             encoded = known;
         }
         return known;
     }
 
-    public static CommandBatch decode(Bytes encoded) throws MalformedException {
+    private static Bytes checked(byte[] head, byte[] body, byte[] tail) {
+ByteWriter whole = new ByteWriter(head.length + body.length + tail.length + Integer.BYTES);
+whole.writeRaw(head);
+whole.writeRaw(body);
+whole.writeRaw(tail);
+whole.writeChecksum();
+return Bytes.wrap(whole.toByteArray());
+}
+
+public static CommandBatch decode(Bytes encoded) throws MalformedException {
         ByteReader reader = ByteReader.checked(encoded.array());
         if (reader.readByte() != VERSION) {
             throw new MalformedException("a batch has an unknown version");

@@ -1,5 +1,6 @@
 package io.dotkv.storage.api;
 
+import com.google.common.primitives.Ints;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import io.dotkv.kernel.AttemptFacts;
@@ -42,7 +43,7 @@ public final class PackedWrites {
     private static final int VERSION = 1;
     private static final int HAS_ATTEMPT = 1;
     private static final int HAS_HISTORY = 2;
-    private static final int USUAL_BYTES = 256;
+    private static final int FRAME_BYTES = 64;
 
     /**
      * The most writes that become one delta. A replica takes the element rows of a delta before the row of their key,
@@ -162,7 +163,7 @@ public final class PackedWrites {
     public Bytes encode() {
         Bytes known = encoded;
         if (known == null) {
-            ByteWriter writer = new ByteWriter(USUAL_BYTES * writes.size());
+            ByteWriter writer = new ByteWriter(Ints.saturatedCast(weightBytes + (long) FRAME_BYTES * writes.size()));
             writer.writeByte(VERSION);
             writer.writeVarint(writes.size());
             for (Write write : writes) {

@@ -162,8 +162,7 @@ public final class BatchWaits {
         Scheduler.Cancellable alarm = ports.timer().schedule(() -> isOver.complete(false), Math.max(0, nanos));
         var _ = all.thenAccept(haveEnded -> {
             alarm.cancel();
-            if (haveEnded) {
-                ports.timer().execute(() -> isOver.complete(true));
+            if (!held.isClosed()) { ports.timer().execute(() -> isOver.complete(haveEnded));
             } else {
                 isOver.complete(false);
             }

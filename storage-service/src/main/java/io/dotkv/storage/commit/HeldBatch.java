@@ -16,7 +16,10 @@ final int slot;
 final long takenNanos;
     /** Null unless this process has sealed the batch. */
     final @Nullable TentativeBatch own;
-    /** Completes when readers see the writes, or the batch is {@link #gone}. */
+    /**
+     * Completes with true when readers see the writes. If the batch is dropped instead, the waiting readers must not go
+     * on: it may have become stable at replicas that they have read before.
+     */
     final CompletableFuture<Boolean> visible = new CompletableFuture<>();
     /** Completes when the batch is stable or void. */
     final CompletableFuture<Boolean> gone = new CompletableFuture<>();

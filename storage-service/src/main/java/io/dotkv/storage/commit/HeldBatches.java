@@ -153,10 +153,14 @@ add(found);
         if (byId.remove(held.batch.id(), held)) {
             acceptor.forget(held.batch.id());
             held.slots.release(held.slot);
+if (held.batch.isLarge() && !isClosed) {
+// Otherwise a checkpoint would write the obsolete record once more.
+timer.execute(held.slots::deleteObsolete);
+}
             bytes -= held.bytes;
             isEmpty = byId.isEmpty();
-            held.visible.complete(true);
-            held.gone.complete(true);
+            held.visible.complete(held.writeNumber != HeldBatch.UNWRITTEN);
+held.gone.complete(true);
         }
     }
 
@@ -364,7 +368,11 @@ private void tickLater() {
         }
     }
 
-    /** Ends all waits. */
+    synchronized boolean isClosed() {
+return isClosed;
+}
+
+/** Ends all waits. */
     void close() {
         synchronized (this) {
             isClosed = true;
