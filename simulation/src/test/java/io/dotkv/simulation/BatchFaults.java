@@ -24,10 +24,19 @@ public final class BatchFaults {
 
     /** While the condition holds, the replica takes batches, but does not hear that they are committed. */
     public static TamperedStorage withoutNews(Storage real, BooleanSupplier condition) {
-        return new TamperedStorage(real).on(BatchCall.Replicate.class, call -> real.call(condition.getAsBoolean()
-                ? new BatchCall.Replicate(
-                        call.placement(), call.batch(), List.of(), List.of(), false, call.deadlineNanos())
-                : call));
+        return new TamperedStorage(real)
+                .on(
+                        BatchCall.Replicate.class,
+                        call -> real.call(
+                                condition.getAsBoolean()
+                                        ? new BatchCall.Replicate(
+                                                call.placement(),
+                                                call.batch(),
+                                                List.of(),
+                                                List.of(),
+                                                false,
+                                                call.deadlineNanos())
+                                        : call));
     }
 
     /** The call with another batch. */

@@ -10,7 +10,9 @@ package io.dotkv.kernel;
 public enum Feature {
     /** The calls about homes, latches and programs are messages of their own, and do not pose as commands. */
     TYPED_CALLS(8),
-    /** The writes of commands and programs commit in batches, which a majority holds before any replica applies them. */
+    /**
+     * The writes of commands and programs commit in batches, which a majority holds before any replica applies them.
+     */
     BATCHES(8);
 
     /** The format of this build. No feature and no data folder has a later one. */

@@ -1,9 +1,9 @@
 package io.dotkv.launcher.node;
 
-import io.dotkv.kernel.Feature;
-import io.dotkv.redis.blocking.PendingPops;
 import io.dotkv.kernel.DatabaseKeys;
+import io.dotkv.kernel.Feature;
 import io.dotkv.net.HostPort;
+import io.dotkv.redis.blocking.PendingPops;
 import io.dotkv.redis.blocking.UnconfirmedPops;
 import io.dotkv.redis.blocking.WaitingLines;
 import io.dotkv.redis.cluster.SlotSet;
@@ -319,7 +319,9 @@ final class RedisServices {
             Thread.currentThread().interrupt();
         }
         var _ = port.abort();
-        pending.stop().completeOnTimeout(null, FINISH_MILLIS, TimeUnit.MILLISECONDS).join();
+        pending.stop()
+                .completeOnTimeout(null, FINISH_MILLIS, TimeUnit.MILLISECONDS)
+                .join();
         if (unconfirmed != null) {
             unconfirmed.stop();
         }

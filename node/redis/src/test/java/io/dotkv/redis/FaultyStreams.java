@@ -1,6 +1,5 @@
 package io.dotkv.redis;
 
-import io.dotkv.replication.api.IssuedTicket;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.redis.forward.FromHome;
@@ -8,6 +7,7 @@ import io.dotkv.redis.forward.ProgramStreams;
 import io.dotkv.redis.forward.ToHome;
 import io.dotkv.replication.api.CommandHome;
 import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.api.IssuedTicket;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

@@ -1,12 +1,10 @@
 package io.dotkv.redis;
 
-import java.util.HashSet;
-import io.dotkv.cluster.api.ClusterView;
-import io.dotkv.redis.blocking.PendingPops;
 import io.dotkv.bus.Bus;
 import io.dotkv.bus.BusPorts;
 import io.dotkv.bus.FarMembers;
 import io.dotkv.cluster.api.Addresses;
+import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.cluster.api.Health;
 import io.dotkv.cluster.api.Member;
 import io.dotkv.cluster.api.state.KeyspaceSettings;
@@ -19,6 +17,7 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.simulated.SimulatedTime;
+import io.dotkv.redis.blocking.PendingPops;
 import io.dotkv.redis.blocking.UnconfirmedPops;
 import io.dotkv.redis.blocking.WaitingLines;
 import io.dotkv.redis.database.AgreedSettings;
@@ -63,6 +62,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -269,7 +269,8 @@ public final class SimulatedRedis implements AutoCloseable {
                 new NodeId(NAMES.get(node)),
                 () -> replicas.layer(node).view().map(this::withoutDead),
                 () -> isUpgraded);
-        PendingPops pops = new PendingPops(replicas.layer(node), databases, members, time, new SeededRandom(pending.size()));
+        PendingPops pops =
+                new PendingPops(replicas.layer(node), databases, members, time, new SeededRandom(pending.size()));
         pops.start();
         return pops;
     }
@@ -279,7 +280,9 @@ public final class SimulatedRedis implements AutoCloseable {
                 view.self(),
                 view.expect(),
                 view.agreement(),
-                view.members().stream().filter(each -> !dead.contains(each.node().name())).toList());
+                view.members().stream()
+                        .filter(each -> !dead.contains(each.node().name()))
+                        .toList());
     }
 
     private Sessions newSessions(int node, Bus bus) {
@@ -355,7 +358,8 @@ public final class SimulatedRedis implements AutoCloseable {
                 if (operation instanceof RunCommands && losesNextAnswer) {
                     losesNextAnswer = false;
                     return api.execute(context, operation)
-                            .thenApply(_ -> new Result.Unknown<>(new Failure(Failure.Reason.DEADLINE, "No answer came.")));
+                            .thenApply(
+                                    _ -> new Result.Unknown<>(new Failure(Failure.Reason.DEADLINE, "No answer came.")));
                 }
                 Command first = intruder;
                 if (first != null && operation instanceof RunCommands run && hasCommand(run, isIntruded)) {

@@ -1,7 +1,8 @@
 package io.dotkv.replication.api;
 
-import java.util.concurrent.CompletionStage;
 import io.dotkv.storage.api.CallReceipt;
+import java.util.concurrent.CompletionStage;
+
 /** A {@link ProgramTicket} at the node that forwards the program. Any thread. */
 public interface IssuedTicket {
 

@@ -1,9 +1,10 @@
 package io.dotkv.replication.api;
 
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.CallReceipt;
 import io.dotkv.storage.api.CallTicket;
-import io.dotkv.kernel.PartitionId;
+
 /**
  * The ticket of a forwarded script or transaction. Its sender asks the home of this partition for the receipt, so only
  * a batch that covers the partition may carry it.

@@ -1,11 +1,11 @@
 package io.dotkv.replication.backup;
 
-import io.dotkv.kernel.collections.PopRow;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.kernel.collections.Kind;
+import io.dotkv.kernel.collections.PopRow;
 import io.dotkv.kernel.collections.StreamRecords;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.types.Content;

@@ -1,6 +1,5 @@
 package io.dotkv.replication.command;
 
-import io.dotkv.replication.api.ProgramTicket;
 import com.google.common.collect.Lists;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.NodeId;
@@ -8,6 +7,7 @@ import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.CommitCommands;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.ProgramEpochs;
+import io.dotkv.replication.api.ProgramTicket;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.StagedWrites;
 import io.dotkv.replication.commit.ReceiptSearch;

@@ -1,9 +1,5 @@
 package io.dotkv.replication.command;
 
-import java.util.Optional;
-import io.dotkv.replication.api.ProgramTicket;
-import io.dotkv.replication.api.IssuedTicket;
-import io.dotkv.kernel.PartitionId;
 import com.google.common.collect.Lists;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
@@ -13,11 +9,14 @@ import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.PartitionRule;
 import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.replication.api.CommitCommands;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.IssuedTicket;
+import io.dotkv.replication.api.ProgramTicket;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.coordinate.RequestPorts;
@@ -30,6 +29,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**

@@ -21,7 +21,6 @@ import io.dotkv.storage.api.Requests.Execute.Mode;
 import io.dotkv.storage.api.Requests.Execute.Option;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -163,9 +162,7 @@ final class DirectStep extends Timers.Alarm {
             StagedWrites staged = operation.staged();
             // A single read has a delta if its batch has removed expired values.
             if (execution.delta() != null && staged != null) {
-                staged
-                        .add(new StagedWrites.Write(
-                                (Command) operation.requests().get(at), own.node(), execution));
+                staged.add(new StagedWrites.Write((Command) operation.requests().get(at), own.node(), execution));
             }
             results.add(new Result.Done<>(new Executed(execution.reply(), execution.effect(), 0, execution.delta())));
         }

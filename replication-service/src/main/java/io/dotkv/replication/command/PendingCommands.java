@@ -193,7 +193,8 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
 
     /** A call that was made just after its connection broke waits for the next connection, which may never come. */
     private boolean isGone(ReplicaClient replica) {
-        return replica.isSilent() || (!replica.isReachable() && targets.topology().needsQuorum(operation.level()));
+        return replica.isSilent()
+                || (!replica.isReachable() && targets.topology().needsQuorum(operation.level()));
     }
 
     /** A guest never takes a home for silent, so it has to ask whether the home's own region has replaced it. */

@@ -1,12 +1,12 @@
 package io.dotkv.replication.command;
 
-import io.dotkv.replication.api.ProgramTicket;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.CommitCommands;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.ProgramEpochs;
+import io.dotkv.replication.api.ProgramTicket;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.StagedWrites;
 import io.dotkv.replication.coordinate.RequestPorts;
@@ -69,14 +69,18 @@ final class ProgramCommit {
             }
         }
         boolean isBatch = targets.usesBatches() && !epochs.isEmpty();
-        boolean hasOneHome = parts.size() == 1 && epochs.size() == request.epochs().uses().size();
+        boolean hasOneHome =
+                parts.size() == 1 && epochs.size() == request.epochs().uses().size();
         for (ProgramTicket.Answered receipt : request.receipts()) {
             ProgramTicket ticket = receipt.ticket();
             if (!isBatch
                     || !hasOneHome
                     || !ticket.region().equals(targets.region())
-                    || ticket.partition().number() >= targets.topology().partitioning().partitions()
-                    || epochs.computeIfAbsent(ticket.partition(), targets::epochOf).home() != home) {
+                    || ticket.partition().number()
+                            >= targets.topology().partitioning().partitions()
+                    || epochs.computeIfAbsent(ticket.partition(), targets::epochOf)
+                                    .home()
+                            != home) {
                 epochEnded();
                 return Result.refused(undone("its home has changed"));
             }

@@ -1,12 +1,13 @@
 package io.dotkv.replication.command;
 
-import io.dotkv.storage.api.CallReceipt;
-import io.dotkv.replication.api.ProgramTicket;
-import io.dotkv.replication.coordinate.RequestPorts;
-import io.dotkv.replication.commit.ReceiptSearch;
-import java.util.concurrent.CompletionStage;
 import io.dotkv.replication.api.IssuedTicket;
+import io.dotkv.replication.api.ProgramTicket;
+import io.dotkv.replication.commit.ReceiptSearch;
+import io.dotkv.replication.coordinate.RequestPorts;
 import io.dotkv.replication.epoch.Homes;
+import io.dotkv.storage.api.CallReceipt;
+import java.util.concurrent.CompletionStage;
+
 /** A ticket with the homes of the region for which it was issued. */
 record SearchableTicket(ProgramTicket ticket, Homes homes, RequestPorts port) implements IssuedTicket {
 

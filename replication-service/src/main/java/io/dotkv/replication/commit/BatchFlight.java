@@ -20,9 +20,9 @@ final class BatchFlight {
     final BitSet reached = new BitSet();
 
     /** Those that have no room for the batch. */
-final BitSet full = new BitSet();
+    final BitSet full = new BitSet();
 
-final BitSet applied = new BitSet();
+    final BitSet applied = new BitSet();
     BatchQuorum quorum;
     /** An answer counts only if no fence has been doubted, and no placement has changed, since its call was sent. */
     int round;

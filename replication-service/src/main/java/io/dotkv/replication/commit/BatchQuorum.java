@@ -1,10 +1,11 @@
 package io.dotkv.replication.commit;
 
 import com.google.common.collect.Iterables;
+import io.dotkv.replication.epoch.Electorate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
-import io.dotkv.replication.epoch.Electorate;
+
 /** The storages that hold the batches of some partitions, by the numbers of their members. Immutable. */
 public final class BatchQuorum {
     /** One of each kind. */
@@ -14,7 +15,10 @@ public final class BatchQuorum {
 
     public BatchQuorum(Iterable<Electorate> all) {
         for (Electorate next : all) {
-            if (!Iterables.any(electorates, each -> each.members().equals(next.members()) && each.joint().equals(next.joint()))) {
+            if (!Iterables.any(
+                    electorates,
+                    each -> each.members().equals(next.members())
+                            && each.joint().equals(next.joint()))) {
                 electorates.add(next);
                 for (long left = next.joint().counting(); left != 0; left &= left - 1) {
                     Integer member = next.members().get(Long.numberOfTrailingZeros(left));

@@ -53,7 +53,7 @@ public final class BatchSender {
     private long committedNanos;
     private boolean isBusy;
     private boolean isLooking;
-private boolean looksSoon;
+    private boolean looksSoon;
 
     /** What one storage has yet to hear or to confirm. */
     private static final class News {
@@ -147,7 +147,7 @@ private boolean looksSoon;
             event.accept(port.clock().monotonicNanos());
             if (!isLooking && !isIdle()) {
                 isLooking = true;
-looksSoon = isBusy;
+                looksSoon = isBusy;
                 port.timers().run(() -> decide(this::look), isBusy ? NEWS_NANOS : IDLE_NANOS);
             }
             due = calls;
@@ -238,13 +238,20 @@ looksSoon = isBusy;
         if (replica != null) {
             calls.add(() -> port.unconfirmed(replica));
         }
-        Refusal.Cause cause = outcome instanceof Outcome.Refused<BatchCall.Ack>(Refusal refusal) ? refusal.cause() : Refusal.Cause.NONE;
-flight.full.set(member, cause == Refusal.Cause.STORAGE_FULL);
-boolean lacksRoom = flight.full.get(member) && !flight.quorum.isReachedBy(each -> !flight.full.get(each) && recoveries.electorates().responds(each));
-if (lacksRoom) {
-calls.add(() -> ReplicaClient.onEnd(storage.call(new BatchCall.NoteFull(flight.batch.header().partitions().first(), nowNanos + CALL_NANOS)), _ -> {}));
-}
-if (lacksRoom || cause == Refusal.Cause.EPOCH_ENDED) {
+        Refusal.Cause cause = outcome instanceof Outcome.Refused<BatchCall.Ack>(Refusal refusal)
+                ? refusal.cause()
+                : Refusal.Cause.NONE;
+        flight.full.set(member, cause == Refusal.Cause.STORAGE_FULL);
+        boolean lacksRoom = flight.full.get(member)
+                && !flight.quorum.isReachedBy(each ->
+                        !flight.full.get(each) && recoveries.electorates().responds(each));
+        if (lacksRoom) {
+            calls.add(() -> ReplicaClient.onEnd(
+                    storage.call(new BatchCall.NoteFull(
+                            flight.batch.header().partitions().first(), nowNanos + CALL_NANOS)),
+                    _ -> {}));
+        }
+        if (lacksRoom || cause == Refusal.Cause.EPOCH_ENDED) {
             if (flight.phase == Phase.PROPOSED) {
                 giveUp(flight);
             }
@@ -294,14 +301,15 @@ if (lacksRoom || cause == Refusal.Cause.EPOCH_ENDED) {
         if (flight.phase == Phase.STABLE) {
             its.committed.remove(flight.batch.id());
             its.stable.add(flight.batch.id());
-if (flight.batch.isLarge()) {
-send(recoveries.electorates().topology(), member, null, false, nowNanos);
-}
+            if (flight.batch.isLarge()) {
+                send(recoveries.electorates().topology(), member, null, false, nowNanos);
+            }
         } else if (flight.phase == Phase.COMMITTED) {
             its.committed.add(flight.batch.id());
             its.unsentNanos = its.hasUnsentCommit ? its.unsentNanos : nowNanos;
             its.hasUnsentCommit = true;
-            if (member == flight.home() || !isBusy || !looksSoon || flight.batch.isLarge()) { send(recoveries.electorates().topology(), member, null, flight.batch.isLarge(), nowNanos);
+            if (member == flight.home() || !isBusy || !looksSoon || flight.batch.isLarge()) {
+                send(recoveries.electorates().topology(), member, null, flight.batch.isLarge(), nowNanos);
             }
         }
     }

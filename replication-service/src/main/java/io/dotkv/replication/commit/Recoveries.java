@@ -1,13 +1,12 @@
 package io.dotkv.replication.commit;
 
-import java.util.LinkedHashSet;
-import com.google.common.collect.Lists;
-import io.dotkv.replication.api.Consistency;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.coordinate.RequestPorts;
 import io.dotkv.replication.epoch.Electorate;
 import io.dotkv.replication.epoch.Electorates;
@@ -23,6 +22,7 @@ import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.Term;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -51,9 +51,9 @@ final class Recoveries {
     private static final long ORPHAN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private static final long OVERDUE_NANOS = TimeUnit.SECONDS.toNanos(2);
-private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
-/** So many recoveries in a row have to fail before the log tells of it. */
-private static final int MANY_FAILURES = 50;
+    private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
+    /** So many recoveries in a row have to fail before the log tells of it. */
+    private static final int MANY_FAILURES = 50;
 
     private final Storage storage;
     private final RequestPorts port;
@@ -69,11 +69,11 @@ private static final int MANY_FAILURES = 50;
     private long failedAfterNanos;
 
     private boolean isListing;
-private int failures;
-/** The batches that the storage held at a wall time. */
-private Set<BatchId> watched = Set.of();
+    private int failures;
+    /** The batches that the storage held at a wall time. */
+    private Set<BatchId> watched = Set.of();
 
-private long watchedMillis;
+    private long watchedMillis;
 
     private record Kind(List<Integer> members, Quorum joint, HomeEpoch epoch) {}
 
@@ -103,7 +103,7 @@ private long watchedMillis;
     }
 
     /** Replicas have refused an own batch for good, because they are full or have promised a later term. */
-void refused(BatchHeader batch) {
+    void refused(BatchHeader batch) {
         scheduler.execute(() -> {
             if (Iterables.all(
                     batch.terms().entrySet(),
@@ -118,14 +118,14 @@ void refused(BatchHeader batch) {
             return;
         }
         isListing = true;
-long askedMillis = port.clock().wallMillis();
+        long askedMillis = port.clock().wallMillis();
         ReplicaClient.onEnd(
                 storage.call(new BatchCall.ListHeld(port.clock().monotonicNanos() + OVERDUE_NANOS)),
                 outcome -> scheduler.execute(() -> {
                     isListing = false;
                     if (outcome instanceof Outcome.Done<List<BatchCall.HeldHeader>>(List<BatchCall.HeldHeader> all)) {
                         noteApplied(Lists.transform(all, held -> held.header().id()), askedMillis);
-SortedMap<PartitionId, HomeEpoch> due = new TreeMap<>();
+                        SortedMap<PartitionId, HomeEpoch> due = new TreeMap<>();
                         all.stream()
                                 .filter(held -> !isBeingSent.test(held.header().id()) && isDue(held))
                                 .forEach(held -> held.header()
@@ -137,14 +137,17 @@ SortedMap<PartitionId, HomeEpoch> due = new TreeMap<>();
     }
 
     private void noteApplied(List<BatchId> held, long askedMillis) {
-if (Collections.disjoint(watched, held)) {
-Objects.requireNonNull(port.topology().get()).all().getFirst().hasApplied(held.isEmpty() ? askedMillis : watchedMillis);
-watched = new LinkedHashSet<>(held);
-watchedMillis = askedMillis;
-}
-}
+        if (Collections.disjoint(watched, held)) {
+            Objects.requireNonNull(port.topology().get())
+                    .all()
+                    .getFirst()
+                    .hasApplied(held.isEmpty() ? askedMillis : watchedMillis);
+            watched = new LinkedHashSet<>(held);
+            watchedMillis = askedMillis;
+        }
+    }
 
-private boolean isDue(BatchCall.HeldHeader held) {
+    private boolean isDue(BatchCall.HeldHeader held) {
         Actor origin = held.header().id().origin();
         Topology topology = electorates().topology();
         ReplicaClient home = topology.numbered(origin.node());
@@ -157,8 +160,13 @@ private boolean isDue(BatchCall.HeldHeader held) {
                         .filter(member -> member.boot() > origin.boot())
                         .isPresent();
         // The replicas take turns in their order of preference, so that they seldom outbid each other.
-long before = held.isTentative() ? 0 : topology.ranked(held.header().partitions().first(), Consistency.DEFAULT).stream().takeWhile(each -> !each.isOwn()).filter(ReplicaClient::responds).count();
-return held.ageNanos() > (isOrphan ? ORPHAN_NANOS : OVERDUE_NANOS) + before * TURN_NANOS + 3 * failedAfterNanos;
+        long before = held.isTentative()
+                ? 0
+                : topology.ranked(held.header().partitions().first(), Consistency.DEFAULT).stream()
+                        .takeWhile(each -> !each.isOwn())
+                        .filter(ReplicaClient::responds)
+                        .count();
+        return held.ageNanos() > (isOrphan ? ORPHAN_NANOS : OVERDUE_NANOS) + before * TURN_NANOS + 3 * failedAfterNanos;
     }
 
     /** Partitions with other replicas are recovered apart, so that those without a majority hold up no others. */
@@ -180,10 +188,8 @@ return held.ageNanos() > (isOrphan ? ORPHAN_NANOS : OVERDUE_NANOS) + before * TU
         long beganNanos = port.clock().monotonicNanos();
         running.addAll(partitions);
         RecoveryCalls calls = new RecoveryCalls(electorates(), port.clock(), scheduler);
-BatchRecovery recovery = new BatchRecovery(calls,
-                partitions,
-                epoch,
-                above -> counter = Math.max(counter, above) + 1);
+        BatchRecovery recovery =
+                new BatchRecovery(calls, partitions, epoch, above -> counter = Math.max(counter, above) + 1);
         var _ = recovery.run().whenComplete((isDone, defect) -> {
             running.removeAll(partitions);
             if (defect != null) {
@@ -192,11 +198,13 @@ BatchRecovery recovery = new BatchRecovery(calls,
                 partitions.forEach(partition -> recovered.put(partition, recovery.term()));
                 opened.addAndGet(epoch.isNone() ? 0 : 1);
                 failedAfterNanos = 0;
-failures = 0;
-} else {
-if (!calls.trouble().isEmpty() && ++failures == MANY_FAILURES) {
-    LOG.warn("The replicas cannot decide on the last commands of a home, so further commands wait: {}", calls.trouble());
-}
+                failures = 0;
+            } else {
+                if (!calls.trouble().isEmpty() && ++failures == MANY_FAILURES) {
+                    LOG.warn(
+                            "The replicas cannot decide on the last commands of a home, so further commands wait: {}",
+                            calls.trouble());
+                }
                 failedAfterNanos = Math.min(OVERDUE_NANOS, port.clock().monotonicNanos() - beganNanos);
             }
         });

@@ -29,34 +29,34 @@ final class RecoveryCalls {
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final Electorates electorates;
-private final Clock clock;
-private final Scheduler scheduler;
-private String trouble = "";
+    private final Clock clock;
+    private final Scheduler scheduler;
+    private String trouble = "";
 
-RecoveryCalls(Electorates electorates, Clock clock, Scheduler scheduler) {
-this.electorates = electorates;
-this.clock = clock;
-this.scheduler = scheduler;
-}
+    RecoveryCalls(Electorates electorates, Clock clock, Scheduler scheduler) {
+        this.electorates = electorates;
+        this.clock = clock;
+        this.scheduler = scheduler;
+    }
 
-Electorates electorates() {
-return electorates;
-}
+    Electorates electorates() {
+        return electorates;
+    }
 
-Clock clock() {
-return clock;
-}
+    Clock clock() {
+        return clock;
+    }
 
-Scheduler scheduler() {
-return scheduler;
-}
+    Scheduler scheduler() {
+        return scheduler;
+    }
 
-/** Why a call has failed last; empty if none has. */
-String trouble() {
-return trouble;
-}
+    /** Why a call has failed last; empty if none has. */
+    String trouble() {
+        return trouble;
+    }
 
-long deadlineNanos() {
+    long deadlineNanos() {
         return clock.monotonicNanos() + PATIENCE_NANOS;
     }
 
@@ -83,7 +83,7 @@ long deadlineNanos() {
                             answers.put(member, answer);
                         }
                         trouble = outcome instanceof Outcome.Done ? trouble : outcome.trouble();
-if (awaited.remove(member) && awaited.isEmpty()) {
+                        if (awaited.remove(member) && awaited.isEmpty()) {
                             ended.complete(answers);
                         }
                     }));

@@ -1,25 +1,26 @@
 package io.dotkv.replication.commit;
 
-import io.dotkv.storage.api.BatchHeader;
-import com.google.common.collect.Sets;
-import java.util.List;
-import java.util.SortedSet;
-import org.jspecify.annotations.Nullable;
-import io.dotkv.storage.api.Term;
-import java.util.SequencedMap;
-import java.util.LinkedHashMap;
-import io.dotkv.storage.api.BatchId;
-import java.util.ArrayList;
-import io.dotkv.replication.epoch.Electorate;
-import java.util.stream.Stream;
-import java.util.Collection;
-import java.util.TreeSet;
 import com.google.common.collect.Maps;
-import java.util.Map;
+import com.google.common.collect.Sets;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.replication.epoch.Electorate;
 import io.dotkv.storage.api.BatchCall;
+import io.dotkv.storage.api.BatchHeader;
+import io.dotkv.storage.api.BatchId;
+import io.dotkv.storage.api.Term;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /**
  * What a recovery concludes from the promises of the replicas. It keeps each batch that may be committed and is not
  * stable. Any one partition can make a batch void, so only a recovery of all its partitions may keep it.
@@ -40,7 +41,8 @@ public record RecoveryPlan(SortedSet<PartitionId> further, List<BatchId> kept, L
         return electorates.stream().allMatch(each -> {
             long answered = each.which(promises::containsKey);
             return each.joint().isReachedBy(answered)
-                    && ((each.majority().group() & ~answered) == 0 || each.meetsEachMajority(member -> votes(promises.get(member), each)));
+                    && ((each.majority().group() & ~answered) == 0
+                            || each.meetsEachMajority(member -> votes(promises.get(member), each)));
         });
     }
 
@@ -49,13 +51,18 @@ public record RecoveryPlan(SortedSet<PartitionId> further, List<BatchId> kept, L
     }
 
     /** @param promises by member. They must {@link #suffice} */
-    public static RecoveryPlan of(SortedMap<PartitionId, Electorate> electorates, SortedMap<Integer, BatchCall.Prepared> promises) {
+    public static RecoveryPlan of(
+            SortedMap<PartitionId, Electorate> electorates, SortedMap<Integer, BatchCall.Prepared> promises) {
         SequencedMap<BatchId, SortedMap<Integer, BatchCall.HeldHeader>> batches = new LinkedHashMap<>();
-        promises.forEach((member, promise) -> promise.held().forEach(held -> batches.computeIfAbsent(held.header().id(), _ -> new TreeMap<>()).put(member, held)));
+        promises.forEach((member, promise) -> promise.held()
+                .forEach(held -> batches.computeIfAbsent(held.header().id(), _ -> new TreeMap<>())
+                        .put(member, held)));
         RecoveryPlan plan = new RecoveryPlan(new TreeSet<>(), new ArrayList<>(), new ArrayList<>());
         for (SortedMap<Integer, BatchCall.HeldHeader> holders : batches.sequencedValues()) {
             BatchHeader batch = holders.firstEntry().getValue().header();
-            if (batch.partitions().stream().map(electorates::get).allMatch(each -> each == null || mayBeCommitted(each, holders, promises))) {
+            if (batch.partitions().stream()
+                    .map(electorates::get)
+                    .allMatch(each -> each == null || mayBeCommitted(each, holders, promises))) {
                 plan.kept.add(batch.id());
             } else if (holders.values().stream().anyMatch(BatchCall.HeldHeader::isTentative)) {
                 plan.doubtful.add(batch);
@@ -67,12 +74,17 @@ public record RecoveryPlan(SortedSet<PartitionId> further, List<BatchId> kept, L
         return plan;
     }
 
-    private static boolean mayBeCommitted(Electorate electorate, Map<Integer, BatchCall.HeldHeader> holders, Map<Integer, BatchCall.Prepared> promises) {
+    private static boolean mayBeCommitted(
+            Electorate electorate,
+            Map<Integer, BatchCall.HeldHeader> holders,
+            Map<Integer, BatchCall.Prepared> promises) {
         PartitionId partition = electorate.partition();
-        Term proposed = highest(partition, holders.values().stream().map(held -> held.header().terms()));
+        Term proposed = highest(
+                partition, holders.values().stream().map(held -> held.header().terms()));
         Term accepted = highest(partition, promises.values().stream().map(BatchCall.Prepared::accepted));
         return !accepted.isAfter(proposed)
-                && !electorate.meetsEachMajority(member -> votes(promises.get(member), electorate) && !holders.containsKey(member));
+                && !electorate.meetsEachMajority(
+                        member -> votes(promises.get(member), electorate) && !holders.containsKey(member));
     }
 
     private static Term highest(PartitionId partition, Stream<Map<PartitionId, Term>> terms) {

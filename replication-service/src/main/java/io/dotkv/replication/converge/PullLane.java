@@ -181,10 +181,11 @@ final class PullLane {
                 current, node, part.partitions(), ended -> ports.scheduler().execute(() -> ended(node, part, ended)));
         running.put(node, new Running(pull, part, nowNanos()));
         long wallMillis = ports.clock().wallMillis();
-pull.start(
+        pull.start(
                 current.placement(),
                 number.getAsInt(),
-                part.partitions(), current.supports(Feature.BATCHES) ? current.all().getFirst().timeOfClocks(wallMillis) : wallMillis);
+                part.partitions(),
+                current.supports(Feature.BATCHES) ? current.all().getFirst().timeOfClocks(wallMillis) : wallMillis);
     }
 
     /**

@@ -1,9 +1,5 @@
 package io.dotkv.replication.coordinate;
 
-import io.dotkv.replication.api.Consistency;
-import io.dotkv.storage.api.ScanMode;
-import io.dotkv.storage.api.ScanRange;
-import io.dotkv.replication.api.Operation;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
@@ -12,7 +8,9 @@ import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.types.ElementLeaves;
 import io.dotkv.kernel.types.LiveElements;
+import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.route.KeyText;
 import io.dotkv.replication.route.ReplicaClient;
@@ -20,6 +18,8 @@ import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.RowPage;
+import io.dotkv.storage.api.ScanMode;
+import io.dotkv.storage.api.ScanRange;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

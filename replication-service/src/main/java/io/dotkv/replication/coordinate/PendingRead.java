@@ -1,8 +1,8 @@
 package io.dotkv.replication.coordinate;
 
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.NodeId;
@@ -139,9 +139,7 @@ public final class PendingRead extends RunningCoordination<ReadEffect> {
     protected void carryOut(ReadEffect effect) {
         switch (effect) {
             case ReadEffect.Ask(int replica) ->
-                replicas[replica].read(
-                        requestTo(replicas[replica]),
-                        outcome -> answered(replica, outcome));
+                replicas[replica].read(requestTo(replicas[replica]), outcome -> answered(replica, outcome));
             case ReadEffect.Answer(Row row, List<NodeId> answeredBy) ->
                 reply(result, new Result.Done<>(new JoinedRow(row, answeredBy)), 0);
             case ReadEffect.Fail(Failure failure) ->

@@ -1,6 +1,5 @@
 package io.dotkv.replication.home;
 
-import io.dotkv.replication.api.IssuedTicket;
 import com.google.common.collect.Lists;
 import io.dotkv.cluster.api.Cluster;
 import io.dotkv.cluster.api.ClusterView;
@@ -17,6 +16,7 @@ import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.HomeCensus;
 import io.dotkv.replication.api.HomeHistory;
 import io.dotkv.replication.api.HomeReports;
+import io.dotkv.replication.api.IssuedTicket;
 import io.dotkv.replication.api.ReplicationPorts;
 import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.epoch.CensusPoll;

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicaClient {
     private static final long HUNG_LATELY_NANOS = 5_000_000_000L;
-private static final long UNAPPLIED_MILLIS = 2_000;
+    private static final long UNAPPLIED_MILLIS = 2_000;
 
     /** A replica in another zone is preferred only when those in the own zone have this many more unanswered calls. */
     private static final int ZONE_DISTANCE = 1_000;
@@ -76,7 +76,7 @@ private static final long UNAPPLIED_MILLIS = 2_000;
     private volatile boolean far;
     private volatile long closedRegistration;
     private volatile long pulledUnder;
-private volatile long appliedMillis;
+    private volatile long appliedMillis;
     private volatile boolean heard;
     private volatile long changedNanos;
     private volatile int lookedState;
@@ -243,20 +243,20 @@ private volatile long appliedMillis;
     }
 
     /** Notes that the storage holds none of the batches any more that it held at this wall time. */
-public void hasApplied(long wallMillis) {
-appliedMillis = wallMillis;
-}
+    public void hasApplied(long wallMillis) {
+        appliedMillis = wallMillis;
+    }
 
-/**
- * The wall time that may go with the storage's clocks, or 0. Peers remove what has expired some seconds before that
- * time, so the clocks must show each renewal until then.
- */
-public long timeOfClocks(long wallMillis) {
-long applied = appliedMillis;
-return applied == 0 ? 0 : Math.min(wallMillis, applied + UNAPPLIED_MILLIS);
-}
+    /**
+     * The wall time that may go with the storage's clocks, or 0. Peers remove what has expired some seconds before that
+     * time, so the clocks must show each renewal until then.
+     */
+    public long timeOfClocks(long wallMillis) {
+        long applied = appliedMillis;
+        return applied == 0 ? 0 : Math.min(wallMillis, applied + UNAPPLIED_MILLIS);
+    }
 
-public int unanswered() {
+    public int unanswered() {
         return calls.get();
     }
 

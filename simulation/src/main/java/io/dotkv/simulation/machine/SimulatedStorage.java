@@ -1,11 +1,11 @@
 package io.dotkv.simulation.machine;
 
-import io.dotkv.storage.api.BatchCall;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.LatchRequest;
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.Row;
 import io.dotkv.simulation.history.TraceText;
+import io.dotkv.storage.api.BatchCall;
 import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.HomeCall;
@@ -51,7 +51,8 @@ final class SimulatedStorage implements Storage {
                 send(
                         "read " + TraceText.of(it.key()),
                         it,
-                        there -> new Requests.Read(it.placement(), it.key(), there, Row.EMPTY, it.isLocal(), it.mayBeStale()));
+                        there -> new Requests.Read(
+                                it.placement(), it.key(), there, Row.EMPTY, it.isLocal(), it.mayBeStale()));
             case Requests.Apply it ->
                 send(
                         "apply " + TraceText.of(it.delta()),
@@ -87,8 +88,24 @@ final class SimulatedStorage implements Storage {
                         it,
                         there -> new HomeCall.FindFewKeys(
                                 it.placement(), it.databases(), it.partitions(), it.isLocal(), there)));
-            case BatchCall.CommitProgram it -> it.answeredBy(unlessLate("CommitProgram", it, there -> new BatchCall.CommitProgram(it.placement(), it.holder(), it.program(), it.writes(), it.epochs(), it.receipts(), there)));
-            case BatchCall.FindReceipt it -> send("FindReceipt", it, there -> new BatchCall.FindReceipt(it.placement(), it.partition(), it.epoch(), it.ticket(), there));
+            case BatchCall.CommitProgram it ->
+                it.answeredBy(unlessLate(
+                        "CommitProgram",
+                        it,
+                        there -> new BatchCall.CommitProgram(
+                                it.placement(),
+                                it.holder(),
+                                it.program(),
+                                it.writes(),
+                                it.epochs(),
+                                it.receipts(),
+                                there)));
+            case BatchCall.FindReceipt it ->
+                send(
+                        "FindReceipt",
+                        it,
+                        there -> new BatchCall.FindReceipt(
+                                it.placement(), it.partition(), it.epoch(), it.ticket(), there));
             case BatchCall<R> it -> send(it.getClass().getSimpleName(), it.deadlineNanos(), _ -> it);
             case HomeCall<R> it -> unlessLate(it.getClass().getSimpleName(), it, _ -> it);
             case Requests.Scan it ->
@@ -163,7 +180,10 @@ final class SimulatedStorage implements Storage {
                         sent.id(),
                         sent.holder(),
                         sent.instantMillis(),
-                        sent.mode(), there, null, sent.ticket()));
+                        sent.mode(),
+                        there,
+                        null,
+                        sent.ticket()));
     }
 
     /**

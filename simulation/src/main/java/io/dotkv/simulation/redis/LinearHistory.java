@@ -71,10 +71,13 @@ public final class LinearHistory implements CommandHistory {
 
     /** The old keys rest until the last reads. The new ones are of a few objects, so that their commands conflict. */
     public void turnToNewKeys(RandomSource random) {
-        List<String> objects = Stream.generate(() -> allowed.get(random.nextInt(allowed.size())).object())
+        List<String> objects = Stream.generate(
+                        () -> allowed.get(random.nextInt(allowed.size())).object())
                 .limit(OBJECTS_OF_TURN)
                 .toList();
-        actions = allowed.stream().filter(action -> objects.contains(action.object())).toList();
+        actions = allowed.stream()
+                .filter(action -> objects.contains(action.object()))
+                .toList();
         tag++;
     }
 
@@ -97,7 +100,20 @@ public final class LinearHistory implements CommandHistory {
                     READ_COUNTER,
                     READ_LOCK,
                     READ_QUEUE,
-                    READ_BOTH, INCREMENT_FIELD, DELETE_FIELD, DELETE_HASH, READ_HASH, POP_LOWEST, EXPIRE_RANKING, READ_RANKING, DELETE_STREAM, READ_STREAM, LIMIT, PERSIST, RELEASE, READ_LEASE -> List.of();
+                    READ_BOTH,
+                    INCREMENT_FIELD,
+                    DELETE_FIELD,
+                    DELETE_HASH,
+                    READ_HASH,
+                    POP_LOWEST,
+                    EXPIRE_RANKING,
+                    READ_RANKING,
+                    DELETE_STREAM,
+                    READ_STREAM,
+                    LIMIT,
+                    PERSIST,
+                    RELEASE,
+                    READ_LEASE -> List.of();
         };
         return begin("t" + tag, new Call(action, arguments));
     }

@@ -161,7 +161,9 @@ final class SingleRedis implements SequentialModel<List<String>, SingleRedis.Cal
     }
 
     private static Step<List<String>, List<String>> append(List<String> stream, String value) {
-        long last = stream.isEmpty() ? -1 : Long.parseLong(stream.get(stream.size() - ENTRY).substring("1-".length()));
+        long last = stream.isEmpty()
+                ? -1
+                : Long.parseLong(stream.get(stream.size() - ENTRY).substring("1-".length()));
         String id = "1-" + (last + 1);
         List<String> kept = stream.subList(Math.max(0, stream.size() - 2 * ENTRY), stream.size());
         return new Step<>(concat(kept, List.of(id, "f", value)), List.of(id));

@@ -50,7 +50,9 @@ public final class JobClients implements CheckedClients {
 
     private CommandHistory queue(int database, String prefix, boolean isAtomic, int mostAtOnce) {
         return new JobHistory(
-                new JobHistory.Settings(database, prefix, isAtomic, ports.hasOneOrder(), mostAtOnce), ports.history(), areProgramsWhole);
+                new JobHistory.Settings(database, prefix, isAtomic, ports.hasOneOrder(), mostAtOnce),
+                ports.history(),
+                areProgramsWhole);
     }
 
     @Override

@@ -35,7 +35,8 @@ public final class OrderClients implements CheckedClients {
     private boolean isOver;
 
     /**
-     * @param hasHome whether the keys of one tag have the same replicas. Otherwise a fault can leave a part of a transaction
+     * @param hasHome whether the keys of one tag have the same replicas. Otherwise a fault can leave a part of a
+     *     transaction
      */
     public OrderClients(ClientPorts ports, boolean hasHome) {
         this.ports = ports.inOneRegion();
@@ -79,12 +80,13 @@ public final class OrderClients implements CheckedClients {
 
     private Pipeline watched(Pipeline pipeline, SimulatedNode node) {
         boolean wasStruck = struck.contains(node);
-        return new Pipeline(pipeline.database(), pipeline.lines(), pipeline.ended().andThen(answer -> {
-            if (!answer.isDone() && !wasStruck && !struck.contains(node)) {
-                errors.add(pipeline.lines() + " at " + node.id() + " got " + answer.words() + " after "
-                        + ports.nowNanos() / ClientPorts.MILLI + " ms of the run");
-            }
-        }));
+        return new Pipeline(
+                pipeline.database(), pipeline.lines(), pipeline.ended().andThen(answer -> {
+                    if (!answer.isDone() && !wasStruck && !struck.contains(node)) {
+                        errors.add(pipeline.lines() + " at " + node.id() + " got " + answer.words() + " after "
+                                + ports.nowNanos() / ClientPorts.MILLI + " ms of the run");
+                    }
+                }));
     }
 
     @Override
@@ -98,9 +100,11 @@ public final class OrderClients implements CheckedClients {
         return CommandRounds.all(clients.stream())
                 .thenCompose(_ -> rounds.check(
                         history, "CommandsAreLinearizable", "Within a region, database 0 is linearizable."))
-                .thenRun(() -> errors.stream().findFirst().ifPresent(first -> ports.violated(
-                        "SurvivorsGetNoError",
-                        "After one fault, the clients of the other nodes get no error.",
-                        first + ", as the first of " + errors.size())));
+                .thenRun(() -> errors.stream()
+                        .findFirst()
+                        .ifPresent(first -> ports.violated(
+                                "SurvivorsGetNoError",
+                                "After one fault, the clients of the other nodes get no error.",
+                                first + ", as the first of " + errors.size())));
     }
 }

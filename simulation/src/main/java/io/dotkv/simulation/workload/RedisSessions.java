@@ -1,12 +1,12 @@
 package io.dotkv.simulation.workload;
 
-import io.dotkv.kernel.Feature;
-import io.dotkv.redis.blocking.PendingPops;
 import io.dotkv.bus.PeerBookmarks;
 import io.dotkv.commands.Reply;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.trace.TraceContext;
 import io.dotkv.redis.Request;
+import io.dotkv.redis.blocking.PendingPops;
 import io.dotkv.redis.blocking.WaitingLines;
 import io.dotkv.redis.blocking.WakeUps;
 import io.dotkv.redis.database.DatabaseSettings;
@@ -69,7 +69,9 @@ final class RedisSessions {
         this.ports = ports;
     }
 
-    /** Lets all nodes undo the blocking pops of failed ones, even without clients. Call it before the first pipeline. */
+    /**
+     * Lets all nodes undo the blocking pops of failed ones, even without clients. Call it before the first pipeline.
+     */
     void sweepPops() {
         sweepsPops = true;
         ports.nodes().stream().filter(node -> node.isUp() && node.isMember()).forEach(this::portOf);
@@ -163,7 +165,12 @@ final class RedisSessions {
                 pops.start();
             }
             DataCommands.addTo(
-                    sessions, lines, pops, null, PeerBookmarks.NONE, ports.world().profile()::replicas);
+                    sessions,
+                    lines,
+                    pops,
+                    null,
+                    PeerBookmarks.NONE,
+                    ports.world().profile()::replicas);
             JobScripts.addTo(sessions.commands());
             TrimScript.addTo(sessions.commands());
             ForwardingPorts forwarding = new ForwardingPorts(

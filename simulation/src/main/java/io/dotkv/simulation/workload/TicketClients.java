@@ -69,6 +69,7 @@ public final class TicketClients implements CheckedClients {
                         tickets,
                         "OneHomeAtATime",
                         "No number, lock or element goes to two clients, and a read misses no acknowledged command."))
-                .thenCompose(_ -> rounds.check(linear, "CommandsAreLinearizable", "Within a region, database 0 is linearizable."));
+                .thenCompose(_ -> rounds.check(
+                        linear, "CommandsAreLinearizable", "Within a region, database 0 is linearizable."));
     }
 }

@@ -40,7 +40,8 @@ class JobLedgerTest {
             false, home added taken taken, 0 1 j1 0 j1 nil nil,   was taken 2 times
             """)
     void aJobIsJudgedByWhatItsClientsWereTold(boolean isAtomic, String events, String answer, String verdict) {
-        JobLedger ledger = new JobLedger(new JobQueue("q:"), isAtomic, !events.contains("regions"), _ -> events.contains("home"), excuses);
+        JobLedger ledger = new JobLedger(
+                new JobQueue("q:"), isAtomic, !events.contains("regions"), _ -> events.contains("home"), excuses);
         List<TrackedJob> jobs = List.of(ledger.newJob());
         List.of(events.split(" ", -1)).forEach(event -> tell(jobs.getFirst(), event));
         QueueSnapshot snapshot =

@@ -118,7 +118,9 @@ class AtomicProgramsTest {
                     @Override
                     public Storage client(NodeId caller, NodeId node, Storage real) {
                         Storage storage = believed(real);
-                        return caller.equals(node) ? own(storage) : BatchFaults.withoutNews(remote(node, storage), () -> losesNews);
+                        return caller.equals(node)
+                                ? own(storage)
+                                : BatchFaults.withoutNews(remote(node, storage), () -> losesNews);
                     }
                 }));
         KEYS.forEach(c::commanded);
@@ -170,10 +172,18 @@ class AtomicProgramsTest {
     }
 
     private Storage believed(Storage real) {
-        return new TamperedStorage(real).on(BatchCall.Prepare.class, call -> real.call(call)
-                .thenApply(outcome -> outcome.map(its -> planted == Planted.VOID_IN_DOUBT
-                        ? new BatchCall.Prepared(its.fence(), its.highest(), its.accepted(), call.partitions(), its.held())
-                        : its)));
+        return new TamperedStorage(real)
+                .on(
+                        BatchCall.Prepare.class,
+                        call -> real.call(call)
+                                .thenApply(outcome -> outcome.map(its -> planted == Planted.VOID_IN_DOUBT
+                                        ? new BatchCall.Prepared(
+                                                its.fence(),
+                                                its.highest(),
+                                                its.accepted(),
+                                                call.partitions(),
+                                                its.held())
+                                        : its)));
     }
 
     private Storage own(Storage real) {
@@ -207,7 +217,9 @@ class AtomicProgramsTest {
                         ? 1
                         : 0;
                 if (call instanceof BatchCall.Replicate sent) {
-                    return isN3Deaf && node.name().equals("n3") ? BatchFaults.lost() : sent.answeredBy(replicate(sent, real));
+                    return isN3Deaf && node.name().equals("n3")
+                            ? BatchFaults.lost()
+                            : sent.answeredBy(replicate(sent, real));
                 }
                 applies += call instanceof Requests.Apply ? 1 : 0;
                 return real.call(call);
@@ -235,8 +247,8 @@ class AtomicProgramsTest {
         applies++;
         deltas += batch.writes().size();
         if (planted == Planted.NOT_PACKED) {
-            var _ = real.call(
-                    new Requests.Apply(call.placement(), batch.writes().getFirst().delta(), "", call.deadlineNanos()));
+            var _ = real.call(new Requests.Apply(
+                    call.placement(), batch.writes().getFirst().delta(), "", call.deadlineNanos()));
         }
         if (planted == Planted.JOIN_LOSES_CONTEXTS) {
             List<PackedWrites.Write> bare = batch.writes().stream()
@@ -244,8 +256,14 @@ class AtomicProgramsTest {
                     .map(delta -> new Delta(delta.key(), delta.leaves(), DotSet.of(delta.events()), delta.events()))
                     .map(delta -> new PackedWrites.Write(delta, ""))
                     .toList();
-            return real.call(BatchFaults.carrying(call, new CommandBatch(
-                    batch.id(), batch.header().terms(), batch.placement(), new PackedWrites(bare), batch.receipts())));
+            return real.call(BatchFaults.carrying(
+                    call,
+                    new CommandBatch(
+                            batch.id(),
+                            batch.header().terms(),
+                            batch.placement(),
+                            new PackedWrites(bare),
+                            batch.receipts())));
         }
         if (losesBatches) {
             lostBatches.add(batch);
@@ -262,7 +280,9 @@ class AtomicProgramsTest {
 
         assertThat(applies).isEqualTo(4);
         assertThat(deltas / 2).isLessThanOrEqualTo(15);
-        assertThat(2 * remoteCalls).as("messages, with the news of both commits").isLessThanOrEqualTo(16);
+        assertThat(2 * remoteCalls)
+                .as("messages, with the news of both commits")
+                .isLessThanOrEqualTo(16);
         assertThat(syncs).isEqualTo(6);
     }
 
@@ -508,7 +528,8 @@ class AtomicProgramsTest {
         planted = fault;
         losesBatches = true;
         onlyPartition = c.partitionOf("a");
-        assertThat(paused("n1", each("incr KEY")).finish() instanceof Reply.Failed).isEqualTo(fault == Planted.NOTHING);
+        assertThat(paused("n1", each("incr KEY")).finish() instanceof Reply.Failed)
+                .isEqualTo(fault == Planted.NOTHING);
         var _ = client("n1").pipeline(List.of("incr b"));
         var _ = c.node("n1")
                 .replication()
@@ -575,12 +596,15 @@ class AtomicProgramsTest {
         }
         c.node("n3").restart(_ -> {});
         c.pass(5 * SECOND);
-        CommandBatch late = fault == Planted.NOTHING ? lostBatches.getFirst() : lostBatches.getFirst().in(new Term(99, 1));
+        CommandBatch late = fault == Planted.NOTHING
+                ? lostBatches.getFirst()
+                : lostBatches.getFirst().in(new Term(99, 1));
 
         for (ScriptedNode node : c.nodes().subList(isUndone ? 0 : 1, 3)) {
             var _ = c.await(node.machine()
                     .storage()
-                    .call(new BatchCall.Replicate(late.placement(), late, List.of(), List.of(), false, node.deadlineNanos())));
+                    .call(new BatchCall.Replicate(
+                            late.placement(), late, List.of(), List.of(), false, node.deadlineNanos())));
         }
         c.pass(5 * SECOND);
 

@@ -1,6 +1,5 @@
 package io.dotkv.simulation.scenario;
 
-import io.dotkv.storage.api.BatchCall;
 import static io.dotkv.simulation.SimulatedCluster.MILLI;
 import static io.dotkv.simulation.SimulatedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -25,6 +24,7 @@ import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
 import io.dotkv.simulation.machine.FaultHooks;
 import io.dotkv.simulation.machine.SimulatedDisk;
+import io.dotkv.storage.api.BatchCall;
 import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PartitionClock;
@@ -57,7 +57,7 @@ class BatchesTest {
     private boolean losesBatches;
     private boolean losesNews;
     private boolean losesPulls;
-private boolean losesRecoveries;
+    private boolean losesRecoveries;
     private String deaf = "";
     private Room roomOfOthers = Room.UNLIMITED;
     private boolean isBusy;
@@ -84,8 +84,11 @@ private boolean losesRecoveries;
                 return BatchFaults.losing(
                                 BatchFaults.withoutNews(real, () -> losesNews && !caller.equals(node)),
                                 () -> losesBatches || node.name().equals(deaf))
-                        .on(Requests.Apply.class, call -> node.name().equals(deaf) ? BatchFaults.lost() : real.call(call))
-                        .on(BatchCall.Prepare.class, call -> losesRecoveries ? BatchFaults.lost() : real.call(call)).on(Requests.Absorb.class, call -> losesPulls ? BatchFaults.lost() : real.call(call));
+                        .on(
+                                Requests.Apply.class,
+                                call -> node.name().equals(deaf) ? BatchFaults.lost() : real.call(call))
+                        .on(BatchCall.Prepare.class, call -> losesRecoveries ? BatchFaults.lost() : real.call(call))
+                        .on(Requests.Absorb.class, call -> losesPulls ? BatchFaults.lost() : real.call(call));
             }
         }));
         c.commanded("k");
@@ -101,7 +104,7 @@ private boolean losesRecoveries;
     }
 
     private void endFaults() {
-losesRecoveries = false;
+        losesRecoveries = false;
         losesBatches = false;
         losesNews = false;
         losesPulls = false;
@@ -118,9 +121,11 @@ losesRecoveries = false;
         endFaults();
         ScriptedNode reader = c.node("n2");
 
-        var get = reader.replication().read(new Operation.Read(Key.of("k"), Consistency.QUORUM, reader.deadlineNanos()));
+        var get =
+                reader.replication().read(new Operation.Read(Key.of("k"), Consistency.QUORUM, reader.deadlineNanos()));
         var scan = reader.replication()
-                .scan(new Operation.Scan(Bytes.EMPTY, Optional.empty(), 10, Consistency.QUORUM, reader.deadlineNanos()));
+                .scan(new Operation.Scan(
+                        Bytes.EMPTY, Optional.empty(), 10, Consistency.QUORUM, reader.deadlineNanos()));
 
         assertThat(ScriptedNode.texts(c.done(get))).containsExactly("v");
         assertThat(c.done(scan).entries()).hasSize(1);
@@ -161,36 +166,40 @@ losesRecoveries = false;
     }
 
     @Test
-void noSweepRemovesAValueThatAnUnappliedBatchHasMadePermanent() {
-start(SimulatedCluster.Setup.of(3));
-run("n1", "set v px 5000");
-c.pass(SECOND);
-deaf = "n3";
-losesNews = true;
-losesPulls = true;
-assertThat(run("n1", "persist")).isEqualTo(Reply.of(1));
-c.node("n1").kill();
-losesPulls = false;
-losesRecoveries = true;
-c.pass(90 * SECOND);
-endFaults();
+    void noSweepRemovesAValueThatAnUnappliedBatchHasMadePermanent() {
+        start(SimulatedCluster.Setup.of(3));
+        run("n1", "set v px 5000");
+        c.pass(SECOND);
+        deaf = "n3";
+        losesNews = true;
+        losesPulls = true;
+        assertThat(run("n1", "persist")).isEqualTo(Reply.of(1));
+        c.node("n1").kill();
+        losesPulls = false;
+        losesRecoveries = true;
+        c.pass(90 * SECOND);
+        endFaults();
 
-assertThat(run("n2", "get")).isEqualTo(Reply.text("v"));
-}
+        assertThat(run("n2", "get")).isEqualTo(Reply.text("v"));
+    }
 
-@Test
-void aScanShowsNoWriteOfAnUndecidedBatch() {
-start(SimulatedCluster.Setup.of(3));
-losesBatches = true;
-losesRecoveries = true;
-var _ = begin("n1", "set v");
-c.pass(2 * SECOND);
-ScriptedNode reader = c.node("n1");
+    @Test
+    void aScanShowsNoWriteOfAnUndecidedBatch() {
+        start(SimulatedCluster.Setup.of(3));
+        losesBatches = true;
+        losesRecoveries = true;
+        var _ = begin("n1", "set v");
+        c.pass(2 * SECOND);
+        ScriptedNode reader = c.node("n1");
 
-assertThat(c.done(reader.replication().scan(new Operation.Scan(Bytes.EMPTY, Optional.empty(), 10, Consistency.QUORUM, reader.deadlineNanos()))).entries()).isEmpty();
-}
+        assertThat(c.done(reader.replication()
+                                .scan(new Operation.Scan(
+                                        Bytes.EMPTY, Optional.empty(), 10, Consistency.QUORUM, reader.deadlineNanos())))
+                        .entries())
+                .isEmpty();
+    }
 
-/** @param missing the node that does not even get the batch; empty for none */
+    /** @param missing the node that does not even get the batch; empty for none */
     private void acknowledgeUnapplied(String missing) {
         deaf = missing;
         losesNews = true;
@@ -265,7 +274,8 @@ assertThat(c.done(reader.replication().scan(new Operation.Scan(Bytes.EMPTY, Opti
 
         assertThat(c.await(attempt("n3", "incr", isMarked)))
                 .asString()
-                .contains(isKept ? "an earlier attempt was applied" : Reply.of(1).toString());
+                .contains(
+                        isKept ? "an earlier attempt was applied" : Reply.of(1).toString());
 
         assertThat(run("n2", "get")).isEqualTo(Reply.text("1"));
         c.node("n1").start();
@@ -408,7 +418,12 @@ assertThat(c.done(reader.replication().scan(new Operation.Scan(Bytes.EMPTY, Opti
                 Key.of("k"),
                 Stream.of(words).skip(1).map(Bytes::utf8).toArray(Bytes[]::new));
         return new RunCommands(
-                List.of(command), Consistency.DEFAULT, new CommandId(id, 0), 0, isIdOfClient, c.node(node).deadlineNanos());
+                List.of(command),
+                Consistency.DEFAULT,
+                new CommandId(id, 0),
+                0,
+                isIdOfClient,
+                c.node(node).deadlineNanos());
     }
 
     private CompletionStage<Reply> send(String node, RunCommands request) {

@@ -194,14 +194,17 @@ class FenceTest {
                 .on(
                         Requests.Execute.class,
                         call -> real.call(
-                                planted == Planted.NO_GATE && !call.requests().getFirst().writes()
+                                planted == Planted.NO_GATE
+                                                && !call.requests().getFirst().writes()
                                         ? new Requests.Execute(
                                                 call.placement(),
                                                 call.requests(),
                                                 call.id(),
                                                 call.holder(),
                                                 0,
-                                                new Requests.Execute.Mode(call.mode().retries(), call.mode().durability()),
+                                                new Requests.Execute.Mode(
+                                                        call.mode().retries(),
+                                                        call.mode().durability()),
                                                 call.deadlineNanos())
                                         : call))
                 .on(
@@ -209,7 +212,9 @@ class FenceTest {
                         call -> node.equals(deaf) || losesDeltas
                                 ? CompletableFuture.completedFuture(Outcome.done(0))
                                 : real.call(call))
-                .on(Requests.Apply.class, call -> node.equals(deaf) || losesDeltas ? BatchFaults.lost() : real.call(call));
+                .on(
+                        Requests.Apply.class,
+                        call -> node.equals(deaf) || losesDeltas ? BatchFaults.lost() : real.call(call));
     }
 
     /** The home itself gets the request, which also begins its recovery. */
@@ -218,7 +223,9 @@ class FenceTest {
                 call.placement(),
                 Lists.transform(
                         call.requests(),
-                        each -> each.action() == EpochRequest.Action.LEASE && !each.expected().isNone() && !nameOf(each.expected().home()).equals(node)
+                        each -> each.action() == EpochRequest.Action.LEASE
+                                        && !each.expected().isNone()
+                                        && !nameOf(each.expected().home()).equals(node)
                                 ? new EpochRequest(each.partition(), each.action(), HomeEpoch.NONE)
                                 : each),
                 call.avoided(),

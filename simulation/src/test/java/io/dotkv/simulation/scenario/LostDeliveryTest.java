@@ -87,10 +87,8 @@ class LostDeliveryTest {
     }
 
     private List<String> wordsOf(CompletionStage<Result<List<Result<Executed>>>> answer) {
-        return PipelineAnswer.of(List.of(cluster.done(answer)
-                        .getFirst()
-                        .orElseThrow()
-                        .reply()))
+        return PipelineAnswer.of(
+                        List.of(cluster.done(answer).getFirst().orElseThrow().reply()))
                 .words();
     }
 

@@ -179,7 +179,11 @@ class MissedExpiryTest {
                     return missesPulls && caller.equals(STALE) ? lost() : super.pull(request, taker);
                 }
             }.on(Requests.Apply.class, apply -> missesWrites && node.equals(STALE) ? lost() : storage.call(apply))
-                    .on(BatchCall.Replicate.class, call -> missesWrites && node.equals(STALE) && call.batch() != null ? lost() : storage.call(call));
+                    .on(
+                            BatchCall.Replicate.class,
+                            call -> missesWrites && node.equals(STALE) && call.batch() != null
+                                    ? lost()
+                                    : storage.call(call));
         }
 
         private static <T> CompletionStage<Outcome<T>> lost() {

@@ -71,12 +71,17 @@ class ProgramsTest {
 
                 @Override
                 public Storage storage(NodeId node, Storage real) {
-                    return new TamperedStorage(real).on(BatchCall.Replicate.class, call -> real.call(call)
-                            .whenComplete((outcome, _) -> {
-                                if (outcome instanceof Outcome.Done && call.batch() != null) {
-                                    call.batch().writes().forEach(write -> holders.put(write.delta().key(), node));
-                                }
-                            }));
+                    return new TamperedStorage(real)
+                            .on(
+                                    BatchCall.Replicate.class,
+                                    call -> real.call(call).whenComplete((outcome, _) -> {
+                                        if (outcome instanceof Outcome.Done && call.batch() != null) {
+                                            call.batch()
+                                                    .writes()
+                                                    .forEach(write -> holders.put(
+                                                            write.delta().key(), node));
+                                        }
+                                    }));
                 }
             }));
     private final List<Client> clients = c.nodes().stream().map(Client::new).toList();

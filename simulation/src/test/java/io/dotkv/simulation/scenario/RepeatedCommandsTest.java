@@ -92,7 +92,8 @@ class RepeatedCommandsTest {
         run("n1", before);
         CompletionStage<Reply> first = killHomeAfter(unanswered, later);
 
-        assertThat(String.join(" ", PipelineAnswer.of(List.of(answerOf(first))).words())).isEqualTo(reply);
+        assertThat(String.join(" ", PipelineAnswer.of(List.of(answerOf(first))).words()))
+                .isEqualTo(reply);
         assertThat(run("n3", read)).isEqualTo(Reply.text(value));
     }
 
@@ -100,8 +101,7 @@ class RepeatedCommandsTest {
     void norIsItRepeatedInALargeCollection() {
         run("n1", hashWith(2000));
 
-        assertThat(answerOf(killHomeAfter("hdel k f", "hsetnx k f new")))
-                .isEqualTo(Reply.of(1));
+        assertThat(answerOf(killHomeAfter("hdel k f", "hsetnx k f new"))).isEqualTo(Reply.of(1));
         assertThat(run("n3", "hget k f")).isEqualTo(Reply.text("new"));
     }
 
@@ -119,7 +119,8 @@ class RepeatedCommandsTest {
     @Test
     void aPushKeepsItsPlaceBeforeALaterOne() {
         assertThat(answerOf(killHomeAfter("rpush k a", "rpush k b"))).isEqualTo(Reply.of(1));
-        assertThat(PipelineAnswer.of(List.of(run("n3", "lrange k 0 -1"))).words()).containsExactly("a", "b");
+        assertThat(PipelineAnswer.of(List.of(run("n3", "lrange k 0 -1"))).words())
+                .containsExactly("a", "b");
     }
 
     @ParameterizedTest

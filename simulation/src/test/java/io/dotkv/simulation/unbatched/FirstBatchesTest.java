@@ -69,7 +69,9 @@ class FirstBatchesTest {
         assertThat(batches).isGreaterThan(100);
         assertThat(replies).filteredOn(Reply.Failed.class::isInstance).isEmpty();
         assertThat(replies)
-                .hasSameElementsAs(IntStream.rangeClosed(1, replies.size()).mapToObj(Reply::of).toList());
+                .hasSameElementsAs(IntStream.rangeClosed(1, replies.size())
+                        .mapToObj(Reply::of)
+                        .toList());
         c.close();
     }
 

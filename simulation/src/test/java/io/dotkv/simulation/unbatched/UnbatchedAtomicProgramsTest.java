@@ -48,7 +48,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class UnbatchedAtomicProgramsTest {
     private static final List<String> KEYS = List.of("a", "b", "c", "d", "e", "f", "g", "h");
 
-
     /** A rule that is broken, which the test of that rule has to notice. */
     enum Planted {
         NOTHING,
@@ -75,7 +74,6 @@ class UnbatchedAtomicProgramsTest {
 
     /** Pulls and single writes of n1 reach others only for this partition, if there is one. */
     private @Nullable PartitionId onlyPartition;
-
 
     @SuppressWarnings("NullAway.Init") // Each test starts its own.
     private SimulatedCluster c;

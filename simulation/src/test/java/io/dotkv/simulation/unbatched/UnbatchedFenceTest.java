@@ -77,7 +77,6 @@ class UnbatchedFenceTest {
     /** The other nodes find no replica at n1, which does not notice that. */
     private boolean isN1Missed;
 
-
     private boolean hasN1StoodStill;
     private long runs;
     private long longestNanos;

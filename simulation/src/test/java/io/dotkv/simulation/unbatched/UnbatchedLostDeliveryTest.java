@@ -30,7 +30,8 @@ import org.junit.jupiter.api.Test;
 class UnbatchedLostDeliveryTest {
 
     @AutoClose
-    private final SimulatedCluster cluster = SimulatedCluster.of(SimulatedCluster.Setup.of(4).with(new Format7()));
+    private final SimulatedCluster cluster =
+            SimulatedCluster.of(SimulatedCluster.Setup.of(4).with(new Format7()));
 
     private ScriptedNode other;
     private ScriptedNode lost;

@@ -22,7 +22,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("simulation")
 @SuppressWarnings("NullAway.Init") // Each test starts its own cluster.
 class NextHomeTest {
-    private static final List<String> JOBS = IntStream.range(0, 150).mapToObj(Integer::toString).toList();
+    private static final List<String> JOBS =
+            IntStream.range(0, 150).mapToObj(Integer::toString).toList();
 
     @AutoClose
     private SimulatedCluster c;
@@ -138,6 +139,7 @@ class NextHomeTest {
     private CompletableFuture<String> send(String node, String lines) {
         CompletableFuture<PipelineAnswer> answer = new CompletableFuture<>();
         sessions.send(c.clientAt(node), new Pipeline(0, List.of(lines.split(";", -1)), _ -> {}), answer::complete);
-        return answer.thenApply(all -> all.isDone() && !all.words().isEmpty() ? all.words().getLast() : all.toString());
+        return answer.thenApply(
+                all -> all.isDone() && !all.words().isEmpty() ? all.words().getLast() : all.toString());
     }
 }

@@ -44,7 +44,8 @@ class PlantedRedisFaultsTest {
 
     static Stream<Planted> faults() {
         return Stream.of(
-                new Planted("a home draws numbers alone", "OneHomeAtATime", withoutMajority(), RunOptions.Workload.TICKETS),
+                new Planted(
+                        "a home draws numbers alone", "OneHomeAtATime", withoutMajority(), RunOptions.Workload.TICKETS),
                 new Planted(
                         "a home commits alone",
                         "CommandsAreLinearizable",
@@ -167,7 +168,9 @@ class PlantedRedisFaultsTest {
         return new FaultHooks() {
             @Override
             public Storage client(NodeId caller, NodeId node, Storage real) {
-                return caller.equals(node) ? real : new TamperedStorage(real).on(BatchCall.Replicate.class, BatchFaults::acknowledged);
+                return caller.equals(node)
+                        ? real
+                        : new TamperedStorage(real).on(BatchCall.Replicate.class, BatchFaults::acknowledged);
             }
         };
     }

@@ -1,28 +1,29 @@
 package io.dotkv.simulation.workload;
 
-import io.dotkv.kernel.PartitionRule;
-import io.dotkv.kernel.Bytes;
-import io.dotkv.replication.api.Consistency;
-import io.dotkv.cluster.api.state.DatabaseRegion;
-import io.dotkv.cluster.admin.DatabaseAdmin;
-import io.dotkv.simulation.SimulatedCluster;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.function.Function;
-import io.dotkv.simulation.redis.Pipeline;
-import java.util.List;
-import java.util.Collections;
-import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.provider.EnumSource;
-import com.google.common.collect.Iterables;
-import io.dotkv.simulation.ScriptedNode;
-import java.util.ArrayList;
-import org.junit.jupiter.api.AfterEach;
-import io.dotkv.simulation.redis.PipelineAnswer;
-import io.dotkv.simulation.machine.SimulatedDisk;
 import static io.dotkv.simulation.SimulatedCluster.MILLI;
 import static io.dotkv.simulation.SimulatedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.Iterables;
+import io.dotkv.cluster.admin.DatabaseAdmin;
+import io.dotkv.cluster.api.state.DatabaseRegion;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.PartitionRule;
+import io.dotkv.replication.api.Consistency;
+import io.dotkv.simulation.ScriptedNode;
+import io.dotkv.simulation.SimulatedCluster;
+import io.dotkv.simulation.machine.SimulatedDisk;
+import io.dotkv.simulation.redis.Pipeline;
+import io.dotkv.simulation.redis.PipelineAnswer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Whenever the home fails during a program, the clients of the other nodes get no error, and it runs once. */
 @Tag("simulation")
@@ -121,7 +122,14 @@ class ProgramFaultsTest {
                 .hostOf(Consistency.QUORUM, DATABASE, List.of(Bytes.utf8("{shared:}")))
                 .orElseThrow()
                 .name();
-        runAll(fault, home, c.nodes().stream().map(ScriptedNode::name).filter(name -> !name.equals(home)).toList(), true);
+        runAll(
+                fault,
+                home,
+                c.nodes().stream()
+                        .map(ScriptedNode::name)
+                        .filter(name -> !name.equals(home))
+                        .toList(),
+                true);
     }
 
     private void runAll(Fault fault, String home, List<String> clients, boolean forwards) {
@@ -135,7 +143,8 @@ class ProgramFaultsTest {
         }
         sendAll(home, copies, Sample::preparation);
         wordsOf(send(home, "SELECT 3;MSET a 1 b 2", ""));
-        List<Long> durations = SAMPLES.stream().map(sample -> durationOf(sample, first)).toList();
+        List<Long> durations =
+                SAMPLES.stream().map(sample -> durationOf(sample, first)).toList();
         wordsOf(send(home, "SELECT 3;MSET a 1 b 2", ""));
         clients.forEach(node -> wordsOf(send(node, ADD, "warm:")));
 
@@ -162,7 +171,8 @@ class ProgramFaultsTest {
         c.pass(8 * SECOND);
 
         assertEachRanOnce(copies, first);
-        List<String> ids = shared.stream().flatMap(each -> wordsOf(each).stream()).toList();
+        List<String> ids =
+                shared.stream().flatMap(each -> wordsOf(each).stream()).toList();
         assertThat(ids).doesNotHaveDuplicates();
         assertThat(wordsOf(send(first, "GET @id;SELECT 3;DBSIZE", "shared:")))
                 .containsExactly(Integer.toString(ids.size()), "0");
@@ -173,7 +183,8 @@ class ProgramFaultsTest {
         List<String> wrong = new ArrayList<>();
         for (int at = 0; at < copies.size(); at++) {
             Copy copy = copies.get(at);
-            String words = String.join(" ", Iterables.concat(copy.answer.resultNow().words(), checks.get(at)));
+            String words =
+                    String.join(" ", Iterables.concat(copy.answer.resultNow().words(), checks.get(at)));
             if (!words.matches(copy.sample.words)) {
                 wrong.add(copy.name + " " + copy.sample.program + " > " + words);
             }
@@ -217,7 +228,8 @@ class ProgramFaultsTest {
 
     private CompletableFuture<PipelineAnswer> send(String node, String lines, String name) {
         CompletableFuture<PipelineAnswer> answer = new CompletableFuture<>();
-        List<String> requests = List.of(lines.replace("@", hasTags ? "{" + name + "}" : name).split(";", -1));
+        List<String> requests =
+                List.of(lines.replace("@", hasTags ? "{" + name + "}" : name).split(";", -1));
         sessions.send(c.clientAt(node), new Pipeline(DATABASE, requests, _ -> {}), answer::complete);
         return answer;
     }

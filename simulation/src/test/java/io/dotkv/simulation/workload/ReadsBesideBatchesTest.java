@@ -1,32 +1,33 @@
 package io.dotkv.simulation.workload;
 
-import io.dotkv.simulation.redis.Pipeline;
-import io.dotkv.simulation.ScriptedNode;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
-import io.dotkv.simulation.machine.FaultHooks;
-import io.dotkv.storage.api.Outcome;
-import io.dotkv.kernel.Bytes;
-import io.dotkv.simulation.ScriptedClient;
-import io.dotkv.storage.api.Refusal;
-import java.util.stream.IntStream;
-import io.dotkv.replication.api.Consistency;
-import io.dotkv.simulation.TamperedStorage;
-import io.dotkv.storage.api.Storage;
-import io.dotkv.kernel.NodeId;
-import io.dotkv.simulation.SimulatedCluster;
-import org.junit.jupiter.api.Tag;
-import java.util.Optional;
-import org.junit.jupiter.api.AutoClose;
-import io.dotkv.kernel.Key;
-import io.dotkv.simulation.redis.PipelineAnswer;
-import io.dotkv.storage.api.Requests;
-import java.util.List;
-import io.dotkv.storage.api.BatchCall;
-import org.junit.jupiter.api.Test;
-import io.dotkv.replication.api.Operation;
 import static io.dotkv.simulation.SimulatedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.simulation.ScriptedClient;
+import io.dotkv.simulation.ScriptedNode;
+import io.dotkv.simulation.SimulatedCluster;
+import io.dotkv.simulation.TamperedStorage;
+import io.dotkv.simulation.machine.FaultHooks;
+import io.dotkv.simulation.redis.Pipeline;
+import io.dotkv.simulation.redis.PipelineAnswer;
+import io.dotkv.storage.api.BatchCall;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Refusal;
+import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.Storage;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /** Node n3 is cut off while it holds a batch, and never hears of its commit. */
 @Tag("simulation")
@@ -35,24 +36,27 @@ class ReadsBesideBatchesTest {
     private Runnable onBatch = () -> {};
 
     @AutoClose
-    private final SimulatedCluster c = SimulatedCluster.of(SimulatedCluster.Setup.of(3).with(new FaultHooks() {
-        @Override
-        public Storage storage(NodeId node, Storage real) {
-            return new TamperedStorage(real).on(BatchCall.Replicate.class, call -> {
-                if (node.name().equals("n3") && call.batch() != null) {
-                    onBatch.run();
+    private final SimulatedCluster c =
+            SimulatedCluster.of(SimulatedCluster.Setup.of(3).with(new FaultHooks() {
+                @Override
+                public Storage storage(NodeId node, Storage real) {
+                    return new TamperedStorage(real).on(BatchCall.Replicate.class, call -> {
+                        if (node.name().equals("n3") && call.batch() != null) {
+                            onBatch.run();
+                        }
+                        return real.call(call);
+                    });
                 }
-                return real.call(call);
-            });
-        }
-    }));
+            }));
 
     private final RedisSessions sessions = new RedisSessions(c.clientAt("n1"));
 
     @Test
     void onlyReadsAtOneGoOnWithoutTheBatch() {
         c.commanded("k", "set");
-        run("SET k old", "SADD set" + IntStream.range(0, 200).mapToObj(n -> " m" + n).collect(Collectors.joining()));
+        run(
+                "SET k old",
+                "SADD set" + IntStream.range(0, 200).mapToObj(n -> " m" + n).collect(Collectors.joining()));
         c.pass(2 * SECOND);
         ScriptedNode n3 = c.node("n3");
         ScriptedClient one = n3.at(Consistency.ONE);

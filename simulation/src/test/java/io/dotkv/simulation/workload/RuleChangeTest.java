@@ -237,7 +237,8 @@ class RuleChangeTest {
         // Its coordinator has sent it again under the layout that closed the database.
         c.await(last().machine()
                 .storage()
-                .call(new Requests.Apply(late.placement() + 1, late.writes().getFirst().delta(), "", last().deadlineNanos())));
+                .call(new Requests.Apply(
+                        late.placement() + 1, late.writes().getFirst().delta(), "", last().deadlineNanos())));
         assertBackOnlyIfPlanted();
     }
 
@@ -251,7 +252,12 @@ class RuleChangeTest {
             assertThat(c.await(last().machine()
                             .storage()
                             .call(new Requests.KeepHint(
-                                    Long.MAX_VALUE, node, late.writes().getFirst().delta(), "", last().deadlineNanos(), placement))))
+                                    Long.MAX_VALUE,
+                                    node,
+                                    late.writes().getFirst().delta(),
+                                    "",
+                                    last().deadlineNanos(),
+                                    placement))))
                     .isInstanceOf(Outcome.Done.class);
         }
         assertBackOnlyIfPlanted();
@@ -271,7 +277,9 @@ class RuleChangeTest {
                 List.of());
 
         for (ScriptedNode node : c.nodes()) {
-            assertThat(c.await(node.machine().storage().call(new BatchCall.Restore(placement, kept, node.deadlineNanos()))))
+            assertThat(c.await(node.machine()
+                            .storage()
+                            .call(new BatchCall.Restore(placement, kept, node.deadlineNanos()))))
                     .isInstanceOf(Outcome.Done.class);
         }
 

@@ -81,9 +81,10 @@ class UnansweredWritesTest {
                 .map(each -> each.write().toLowerCase(Locale.ROOT) + " ")
                 .toList();
         try (SimulatedCluster c = SimulatedCluster.of(1)) {
-            Stream<String> commands = new RedisSessions(c.clientAt("n1")).commandsOf(c.node("n1").machine()).stream()
-                    .filter(command -> command.has(CommandSpec.Flag.WRITE))
-                    .map(CommandSpec::name);
+            Stream<String> commands = new RedisSessions(c.clientAt("n1"))
+                    .commandsOf(c.node("n1").machine()).stream()
+                            .filter(command -> command.has(CommandSpec.Flag.WRITE))
+                            .map(CommandSpec::name);
             Stream<String> subcommands = Verbs.all().stream()
                     .filter(Verb::writes)
                     .map(Verb::name)
@@ -102,7 +103,9 @@ class UnansweredWritesTest {
         OneServer server = OneServer.running(all);
         for (int at = 0; at < all.size(); at++) {
             Map<Step, String> replies = server.first.repliesOf(at);
-            assertThat(replies.get(CREATION) + replies.get(WRITE)).as("%s", all.get(at)).doesNotContain("!");
+            assertThat(replies.get(CREATION) + replies.get(WRITE))
+                    .as("%s", all.get(at))
+                    .doesNotContain("!");
             assertThat(replies.get(INSPECTION))
                     .as("%s", all.get(at))
                     .isNotEqualTo(server.never.repliesOf(at).get(INSPECTION));
@@ -169,7 +172,9 @@ class UnansweredWritesTest {
 
             if (atHome.size() > 1) {
                 assertThat(IntStream.range(0, atHome.size())
-                                .filter(at -> direct.repliesOf(at).getOrDefault(WRITE, "").contains("!TRYAGAIN"))
+                                .filter(at -> direct.repliesOf(at)
+                                        .getOrDefault(WRITE, "")
+                                        .contains("!TRYAGAIN"))
                                 .count())
                         .as("the writes that the home has refused, and that so test nothing")
                         .isLessThan(atHome.size() / 2);
@@ -188,8 +193,14 @@ class UnansweredWritesTest {
     }
 
     private static void failOver(SimulatedCluster c, Failure failure, WriteTrials direct, WriteTrials forwarded) {
-        ScriptedNode home = c.node(c.node("n1").replication().home().current(Consistency.DEFAULT).orElseThrow().name());
-        List<ScriptedNode> others = c.nodes().stream().filter(node -> !node.equals(home)).toList();
+        ScriptedNode home = c.node(c.node("n1")
+                .replication()
+                .home()
+                .current(Consistency.DEFAULT)
+                .orElseThrow()
+                .name());
+        List<ScriptedNode> others =
+                c.nodes().stream().filter(node -> !node.equals(home)).toList();
         ScriptedNode forwarder = others.get(failure.ordinal() % 2);
         ScriptedNode third = others.get(1 - failure.ordinal() % 2);
         forwarded.run(forwarder, CREATION);
@@ -217,7 +228,8 @@ class UnansweredWritesTest {
             c.heal();
         }
 
-        c.await(CompletableFuture.allOf(direct.send(third, CONFLICT), forwarded.send(third, CONFLICT), forwardedWrites));
+        c.await(CompletableFuture.allOf(
+                direct.send(third, CONFLICT), forwarded.send(third, CONFLICT), forwardedWrites));
         direct.run(forwarder, SEQUEL);
         forwarded.run(third, SEQUEL);
         if (!failure.kills) {

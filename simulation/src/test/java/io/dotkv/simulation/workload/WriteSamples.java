@@ -52,7 +52,12 @@ enum WriteSamples {
             PFADD K V
             PFMERGE K L
             """),
-    HASH("HSET K a 1 b 2;HEXPIRE K 500000 FIELDS 1 b", "HSET K [e# 1]", "HINCRBY K a V", "HGETALL K;HLEN K;HTTL K FIELDS 2 a b", """
+    HASH(
+            "HSET K a 1 b 2;HEXPIRE K 500000 FIELDS 1 b",
+            "HSET K [e# 1]",
+            "HINCRBY K a V",
+            "HGETALL K;HLEN K;HTTL K FIELDS 2 a b",
+            """
             HSET K a V c V
             HMSET K a V
             HSETNX K c V
@@ -133,8 +138,13 @@ enum WriteSamples {
             RENAME K L
             RENAMENX K M
             """),
-    STREAM("XADD K 1-1 f a;XADD K 1-2 f b;XADD K 1-3 f c;XGROUP CREATE K g 0;"
-            + "XREADGROUP GROUP g ann COUNT 1 STREAMS K >", "", "XADD K 2-* f V", "XRANGE K - +;XLEN K;XINFO GROUPS K;XPENDING K g;XADD K 2-* f last", """
+    STREAM(
+            "XADD K 1-1 f a;XADD K 1-2 f b;XADD K 1-3 f c;XGROUP CREATE K g 0;"
+                    + "XREADGROUP GROUP g ann COUNT 1 STREAMS K >",
+            "",
+            "XADD K 2-* f V",
+            "XRANGE K - +;XLEN K;XINFO GROUPS K;XPENDING K g;XADD K 2-* f last",
+            """
             XADD K 2-* f V
             XADD K MAXLEN 2 2-0 f V
             XDEL K 1-2
@@ -187,7 +197,8 @@ enum WriteSamples {
         return at < 0
                 ? growth
                 : IntStream.range(0, MANY)
-                        .mapToObj(n -> growth.substring(at + 1, growth.length() - 1).replace("#", Integer.toString(n)))
+                        .mapToObj(n ->
+                                growth.substring(at + 1, growth.length() - 1).replace("#", Integer.toString(n)))
                         .collect(Collectors.joining(" ", growth.substring(0, at), ""));
     }
 }

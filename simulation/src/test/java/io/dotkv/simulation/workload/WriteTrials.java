@@ -111,7 +111,9 @@ final class WriteTrials {
                 CompletableFuture<Void> due = new CompletableFuture<>();
                 node.machine().endpoint().in(nanos * random.nextInt(100) / 100, () -> due.complete(null));
                 all.add(due.thenCompose(_ -> sessions.run(node.machine(), requests))
-                        .thenAccept(got -> record.put(step, LAG.matcher(textOf(got, false).replace(tag, "")).replaceAll(""))));
+                        .thenAccept(got -> record.put(
+                                step,
+                                LAG.matcher(textOf(got, false).replace(tag, "")).replaceAll(""))));
             }
         }
         return CommandRounds.all(all.stream());

@@ -1,11 +1,12 @@
 package io.dotkv.storage.api;
 
-import java.util.SortedSet;
-import org.jspecify.annotations.Nullable;
-import java.util.SortedMap;
+import io.dotkv.kernel.PartitionId;
 import java.util.List;
 import java.util.Optional;
-import io.dotkv.kernel.PartitionId;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
+
 /**
  * A call that commits or recovers {@linkplain CommandBatch batches}. A call of a term that has ended is refused with
  * {@link Refusal.Cause#EPOCH_ENDED}. Each {@code fence} is that of a {@link Confirmation}. Only {@link CommitProgram}
@@ -28,7 +29,8 @@ public sealed interface BatchCall<R> extends StorageCall.Timed<R> {
      * @param stored the batches of this or earlier answers that the storage now holds durably
      * @param toOpen the partitions whose home the storage is in these epochs, and that need a recovery
      */
-    record Work(List<CommandBatch> sealed, List<BatchId> stored, long fence, SortedMap<PartitionId, HomeEpoch> toOpen) {}
+    record Work(
+            List<CommandBatch> sealed, List<BatchId> stored, long fence, SortedMap<PartitionId, HomeEpoch> toOpen) {}
 
     /**
      * Has a replica hold a batch, and tells it of earlier ones. The replica takes these news even if it refuses the
@@ -38,7 +40,14 @@ public sealed interface BatchCall<R> extends StorageCall.Timed<R> {
      * @param stable the batches to apply and forget
      * @param syncs for a call without a batch, whether the answer waits until the committed ones are applied durably
      */
-    record Replicate(long placement, @Nullable CommandBatch batch, List<BatchId> committed, List<BatchId> stable, boolean syncs, long deadlineNanos) implements BatchCall<Ack> {}
+    record Replicate(
+            long placement,
+            @Nullable CommandBatch batch,
+            List<BatchId> committed,
+            List<BatchId> stable,
+            boolean syncs,
+            long deadlineNanos)
+            implements BatchCall<Ack> {}
 
     /** @param applied those of the committed batches that are applied durably */
     record Ack(long fence, List<BatchId> applied) {}
@@ -48,7 +57,13 @@ public sealed interface BatchCall<R> extends StorageCall.Timed<R> {
      *
      * @param epochs for a recovery by a home, the epochs that the replicas must have promised last
      */
-    record Prepare(long placement, Term term, SortedSet<PartitionId> partitions, SortedMap<PartitionId, HomeEpoch> epochs, long deadlineNanos) implements BatchCall<Prepared> {}
+    record Prepare(
+            long placement,
+            Term term,
+            SortedSet<PartitionId> partitions,
+            SortedMap<PartitionId, HomeEpoch> epochs,
+            long deadlineNanos)
+            implements BatchCall<Prepared> {}
 
     /**
      * @param highest the highest term that was promised before. The call has failed unless its term is after that
@@ -56,7 +71,12 @@ public sealed interface BatchCall<R> extends StorageCall.Timed<R> {
      * @param voting the partitions in which the storage has a replica that has lost nothing
      * @param held the batches that use any of the partitions
      */
-    record Prepared(long fence, Term highest, SortedMap<PartitionId, Term> accepted, SortedSet<PartitionId> voting, List<HeldHeader> held) {}
+    record Prepared(
+            long fence,
+            Term highest,
+            SortedMap<PartitionId, Term> accepted,
+            SortedSet<PartitionId> voting,
+            List<HeldHeader> held) {}
 
     /**
      * @param isTentative whether this process has sealed the batch, and has to keep or undo its rows
@@ -76,7 +96,14 @@ public sealed interface BatchCall<R> extends StorageCall.Timed<R> {
      *
      * @param probes the first writes of the tentative batches that are not kept
      */
-    record Accept(long placement, Term term, SortedSet<PartitionId> partitions, List<BatchId> kept, List<KeyDot> probes, long deadlineNanos) implements BatchCall<Accepted> {}
+    record Accept(
+            long placement,
+            Term term,
+            SortedSet<PartitionId> partitions,
+            List<BatchId> kept,
+            List<KeyDot> probes,
+            long deadlineNanos)
+            implements BatchCall<Accepted> {}
 
     /**
      * @param known those of the probes that the storage has applied, and has not made itself
@@ -95,7 +122,13 @@ public sealed interface BatchCall<R> extends StorageCall.Timed<R> {
      *
      * @param since as in {@link Accepted}, for a majority
      */
-    record Open(Term term, SortedMap<PartitionId, HomeEpoch> epochs, List<CallReceipt> receipts, long since, long deadlineNanos) implements BatchCall<Boolean> {}
+    record Open(
+            Term term,
+            SortedMap<PartitionId, HomeEpoch> epochs,
+            List<CallReceipt> receipts,
+            long since,
+            long deadlineNanos)
+            implements BatchCall<Boolean> {}
 
     /**
      * Tells a home that too many replicas of a partition are full to commit a batch. For a while, it then refuses the
@@ -114,8 +147,17 @@ public sealed interface BatchCall<R> extends StorageCall.Timed<R> {
      * @param epochs those in which the program has used partitions of this home
      * @param receipts those that the batch is to carry. The writes are undone if one of their calls was cancelled
      */
-    record CommitProgram(long placement, long holder, ProgramId program, int writes, SortedMap<PartitionId, HomeEpoch> epochs, List<CallReceipt> receipts, long deadlineNanos) implements BatchCall<Boolean> {}
+    record CommitProgram(
+            long placement,
+            long holder,
+            ProgramId program,
+            int writes,
+            SortedMap<PartitionId, HomeEpoch> epochs,
+            List<CallReceipt> receipts,
+            long deadlineNanos)
+            implements BatchCall<Boolean> {}
 
     /** Asks the home of a partition for the receipt of a call. If there is none, the home cancels the call. */
-    record FindReceipt(long placement, PartitionId partition, HomeEpoch epoch, CallTicket ticket, long deadlineNanos) implements BatchCall<CallReceipt> {}
+    record FindReceipt(long placement, PartitionId partition, HomeEpoch epoch, CallTicket ticket, long deadlineNanos)
+            implements BatchCall<CallReceipt> {}
 }

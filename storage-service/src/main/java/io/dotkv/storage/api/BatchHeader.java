@@ -1,17 +1,21 @@
 package io.dotkv.storage.api;
 
-import com.google.common.collect.Maps;
-import org.jspecify.annotations.Nullable;
 import com.google.common.collect.ImmutableSortedMap;
-import io.dotkv.kernel.PartitionId;
 import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Maps;
+import io.dotkv.kernel.PartitionId;
+import org.jspecify.annotations.Nullable;
+
 /**
  * What a recovery has to know of a {@link CommandBatch}.
  *
  * @param terms for each partition that the commands have used, the term in which the batch was proposed last
  * @param firstWrite null if the batch has only receipts
  */
-public record BatchHeader(BatchId id, ImmutableSortedMap<PartitionId, Term> terms, @Nullable KeyDot firstWrite) {
+public record BatchHeader(
+        BatchId id,
+        ImmutableSortedMap<PartitionId, Term> terms,
+        @Nullable KeyDot firstWrite) {
 
     public ImmutableSortedSet<PartitionId> partitions() {
         return terms.keySet();

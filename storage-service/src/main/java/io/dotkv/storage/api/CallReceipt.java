@@ -1,10 +1,11 @@
 package io.dotkv.storage.api;
 
 import io.dotkv.kernel.Bytes;
-import java.util.List;
 import io.dotkv.kernel.encoding.ByteReader;
 import io.dotkv.kernel.encoding.ByteWriter;
 import io.dotkv.kernel.encoding.MalformedException;
+import java.util.List;
+
 /**
  * What has become of the call with a ticket.
  *
@@ -50,7 +51,8 @@ public record CallReceipt(CallTicket ticket, Fate fate, Bytes replies) {
     }
 
     static CallReceipt readFrom(ByteReader reader) throws MalformedException {
-        CallTicket ticket = new CallTicket(reader.readLong(), reader.readVarint(), reader.readVarint(), reader.readVarint());
+        CallTicket ticket =
+                new CallTicket(reader.readLong(), reader.readVarint(), reader.readVarint(), reader.readVarint());
         return new CallReceipt(ticket, CODES.get(reader.readSize(CODES.size() - 1)), reader.readBytes());
     }
 }

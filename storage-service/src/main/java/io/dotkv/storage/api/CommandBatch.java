@@ -1,18 +1,19 @@
 package io.dotkv.storage.api;
 
-import java.util.ArrayList;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import io.dotkv.kernel.Dot;
-import io.dotkv.kernel.encoding.Encoding;
+import com.google.common.collect.ImmutableSortedMap;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Dot;
+import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.encoding.ByteReader;
 import io.dotkv.kernel.encoding.ByteWriter;
-import com.google.common.collect.ImmutableSortedMap;
-import io.dotkv.kernel.PartitionId;
-import java.util.SortedMap;
+import io.dotkv.kernel.encoding.Encoding;
 import io.dotkv.kernel.encoding.MalformedException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The writes of some commands or programs, which take effect together or never. A batch is <i>committed</i> once a
  * majority of the replicas of each of its partitions holds it in one term, and <i>stable</i> once such a majority has
@@ -28,7 +29,7 @@ import java.util.TreeMap;
  */
 public final class CommandBatch {
     private static final int VERSION = 1;
-private static final int LARGE_BYTES = 256 << 10;
+    private static final int LARGE_BYTES = 256 << 10;
 
     private final BatchHeader header;
     private final long placement;
@@ -37,8 +38,14 @@ private static final int LARGE_BYTES = 256 << 10;
     private volatile @Nullable Bytes encoded;
 
     /** @param placement the version of the layout whose rules give the partitions of the writes */
-    public CommandBatch(BatchId id, ImmutableSortedMap<PartitionId, Term> terms, long placement, @Nullable PackedWrites writes, List<CallReceipt> receipts) {
-        this.header = new BatchHeader(id, terms, writes == null ? null : KeyDot.of(writes.first().delta()));
+    public CommandBatch(
+            BatchId id,
+            ImmutableSortedMap<PartitionId, Term> terms,
+            long placement,
+            @Nullable PackedWrites writes,
+            List<CallReceipt> receipts) {
+        this.header = new BatchHeader(
+                id, terms, writes == null ? null : KeyDot.of(writes.first().delta()));
         this.placement = placement;
         this.writes = writes;
         this.receipts = List.copyOf(receipts);
@@ -74,12 +81,14 @@ private static final int LARGE_BYTES = 256 << 10;
         return encode().length() + (writes == null ? 0 : writes.weightBytes());
     }
 
-    /** Whether holding the batch for a further moment would cost more than the messages and syncs that end it at once. */
-public boolean isLarge() {
-return encode().length() > LARGE_BYTES;
-}
+    /**
+     * Whether holding the batch for a further moment would cost more than the messages and syncs that end it at once.
+     */
+    public boolean isLarge() {
+        return encode().length() > LARGE_BYTES;
+    }
 
-public Bytes encode() {
+    public Bytes encode() {
         Bytes known = encoded;
         if (known == null) {
             Bytes packed = writes == null ? Bytes.EMPTY : new PackedWrites(writes.all()).encode();
@@ -93,25 +102,25 @@ public Bytes encode() {
                 term.writeTo(writer);
             });
             writer.writeVarint(packed.length());
-ByteWriter tail = new ByteWriter(1 + 32 * receipts.size());
-tail.writeVarint(receipts.size());
-receipts.forEach(receipt -> receipt.writeTo(tail));
-known = checked(writer.toByteArray(), packed.array(), tail.toByteArray());
+            ByteWriter tail = new ByteWriter(1 + 32 * receipts.size());
+            tail.writeVarint(receipts.size());
+            receipts.forEach(receipt -> receipt.writeTo(tail));
+            known = checked(writer.toByteArray(), packed.array(), tail.toByteArray());
             encoded = known;
         }
         return known;
     }
 
     private static Bytes checked(byte[] head, byte[] body, byte[] tail) {
-ByteWriter whole = new ByteWriter(head.length + body.length + tail.length + Integer.BYTES);
-whole.writeRaw(head);
-whole.writeRaw(body);
-whole.writeRaw(tail);
-whole.writeChecksum();
-return Bytes.wrap(whole.toByteArray());
-}
+        ByteWriter whole = new ByteWriter(head.length + body.length + tail.length + Integer.BYTES);
+        whole.writeRaw(head);
+        whole.writeRaw(body);
+        whole.writeRaw(tail);
+        whole.writeChecksum();
+        return Bytes.wrap(whole.toByteArray());
+    }
 
-public static CommandBatch decode(Bytes encoded) throws MalformedException {
+    public static CommandBatch decode(Bytes encoded) throws MalformedException {
         ByteReader reader = ByteReader.checked(encoded.array());
         if (reader.readByte() != VERSION) {
             throw new MalformedException("a batch has an unknown version");
@@ -131,7 +140,12 @@ public static CommandBatch decode(Bytes encoded) throws MalformedException {
             receipts.add(CallReceipt.readFrom(reader));
         }
         reader.expectEnd();
-        CommandBatch batch = new CommandBatch(new BatchId(id.actor(), id.counter()), ImmutableSortedMap.copyOfSorted(terms), placement, packed.isEmpty() ? null : PackedWrites.decode(packed), receipts);
+        CommandBatch batch = new CommandBatch(
+                new BatchId(id.actor(), id.counter()),
+                ImmutableSortedMap.copyOfSorted(terms),
+                placement,
+                packed.isEmpty() ? null : PackedWrites.decode(packed),
+                receipts);
         batch.encoded = encoded;
         return batch;
     }

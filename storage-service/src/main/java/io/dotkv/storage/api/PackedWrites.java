@@ -1,8 +1,8 @@
 package io.dotkv.storage.api;
 
-import com.google.common.primitives.Ints;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
+import com.google.common.primitives.Ints;
 import io.dotkv.kernel.AttemptFacts;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;

@@ -1,6 +1,5 @@
 package io.dotkv.storage.api;
 
-import io.dotkv.kernel.collections.PopRow;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
@@ -8,6 +7,7 @@ import io.dotkv.kernel.PartitionRule;
 import io.dotkv.kernel.PartitionRules;
 import io.dotkv.kernel.RedisSlots;
 import io.dotkv.kernel.collections.ElementRows;
+import io.dotkv.kernel.collections.PopRow;
 import io.dotkv.storage.api.feed.HistoryRecord;
 
 /**

@@ -91,18 +91,41 @@ public sealed interface PullMessage {
             boolean voting,
             int node,
             String asker,
-            long placement, boolean votesLocally, TermState terms)
+            long placement,
+            boolean votesLocally,
+            TermState terms)
             implements PullMessage {
         public End {
             votesLocally |= voting;
         }
 
-        public End(PartitionId partition, long answer, int batches, boolean full, DotSet clock, boolean voting, int node, String asker, long placement, boolean votesLocally) {
+        public End(
+                PartitionId partition,
+                long answer,
+                int batches,
+                boolean full,
+                DotSet clock,
+                boolean voting,
+                int node,
+                String asker,
+                long placement,
+                boolean votesLocally) {
             this(partition, answer, batches, full, clock, voting, node, asker, placement, votesLocally, TermState.NONE);
         }
 
         public End with(TermState otherTerms, long otherPlacement) {
-            return new End(partition, answer, batches, full, clock, voting, node, asker, otherPlacement, votesLocally, otherTerms);
+            return new End(
+                    partition,
+                    answer,
+                    batches,
+                    full,
+                    clock,
+                    voting,
+                    node,
+                    asker,
+                    otherPlacement,
+                    votesLocally,
+                    otherTerms);
         }
 
         /** From a sender that has the full vote or none. */

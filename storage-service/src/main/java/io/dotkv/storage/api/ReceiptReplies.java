@@ -1,29 +1,38 @@
 package io.dotkv.storage.api;
 
-import io.dotkv.kernel.Key;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import io.dotkv.commands.Reply;
-import java.util.List;
-import io.dotkv.kernel.DotSet;
 import io.dotkv.commands.Executed;
-import io.dotkv.kernel.Dot;
-import io.dotkv.kernel.encoding.Encoding;
+import io.dotkv.commands.KeyRequest;
+import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
+import io.dotkv.kernel.Dot;
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Key;
 import io.dotkv.kernel.encoding.ByteReader;
 import io.dotkv.kernel.encoding.ByteWriter;
-import io.dotkv.commands.KeyRequest;
+import io.dotkv.kernel.encoding.Encoding;
 import io.dotkv.kernel.encoding.MalformedException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
 /** The form of replies in a {@link CallReceipt}. Each begins with a letter for its type. */
 public final class ReceiptReplies {
     private static final int MAX_DEPTH = 128;
     /** A reply of more memory than this cannot fit into a receipt, so it is not encoded. */
     public static final long MAX_WEIGHT_BYTES = 32L * CallReceipt.MAX_REPLY_BYTES;
 
-    private static final List<Executed.Effect> EFFECTS = List.of(Executed.Effect.NONE, Executed.Effect.CHANGED, Executed.Effect.DELETED);
-    private static final List<Reply.Cause> CAUSES = List.of(Reply.Cause.COMMAND, Reply.Cause.TOO_LONG, Reply.Cause.NOT_APPLIED, Reply.Cause.UNKNOWN);
-    private static final List<Reply.Shape> SHAPES = List.of(Reply.Shape.ARRAY, Reply.Shape.SET, Reply.Shape.MAP, Reply.Shape.PAIRS, Reply.Shape.PUSH, Reply.Shape.PAIRED_MAP);
+    private static final List<Executed.Effect> EFFECTS =
+            List.of(Executed.Effect.NONE, Executed.Effect.CHANGED, Executed.Effect.DELETED);
+    private static final List<Reply.Cause> CAUSES =
+            List.of(Reply.Cause.COMMAND, Reply.Cause.TOO_LONG, Reply.Cause.NOT_APPLIED, Reply.Cause.UNKNOWN);
+    private static final List<Reply.Shape> SHAPES = List.of(
+            Reply.Shape.ARRAY,
+            Reply.Shape.SET,
+            Reply.Shape.MAP,
+            Reply.Shape.PAIRS,
+            Reply.Shape.PUSH,
+            Reply.Shape.PAIRED_MAP);
 
     private ReceiptReplies() {}
 
@@ -48,7 +57,8 @@ public final class ReceiptReplies {
      * The executions of the first requests. Each delta only names the last event of its command, for {@code WAIT}, and
      * must not be sent to a replica.
      */
-    public static List<Execution> executionsOf(CallReceipt receipt, List<? extends KeyRequest> requests) throws MalformedException {
+    public static List<Execution> executionsOf(CallReceipt receipt, List<? extends KeyRequest> requests)
+            throws MalformedException {
         ByteReader reader = new ByteReader(receipt.replies().array());
         List<Execution> executions = new ArrayList<>();
         do {
@@ -56,7 +66,12 @@ public final class ReceiptReplies {
             Executed.Effect effect = oneOf(EFFECTS, reader);
             Dot last = reader.readByte() == 0 ? null : Encoding.readDot(reader);
             Key key = requests.get(executions.size()).key();
-            executions.add(new Execution(reply, effect, last == null ? null : new Delta(key, List.of(), DotSet.of(last), List.of(last)), "", 0));
+            executions.add(new Execution(
+                    reply,
+                    effect,
+                    last == null ? null : new Delta(key, List.of(), DotSet.of(last), List.of(last)),
+                    "",
+                    0));
         } while (reader.remaining() > 0 && executions.size() < requests.size());
         reader.expectEnd();
         return executions;
@@ -116,7 +131,8 @@ public final class ReceiptReplies {
                 }
                 yield new Reply.Items(shape, items);
             }
-            default -> throw new MalformedException("a reply in a receipt has an unknown type, or is nested too deeply");
+            default ->
+                throw new MalformedException("a reply in a receipt has an unknown type, or is nested too deeply");
         };
     }
 

@@ -48,7 +48,8 @@ public final class Requests {
      *     send the payloads that this row contains
      * @param isLocal whether a replica may answer even if it
      *     {@linkplain PartitionClock#votesLocally votes only in its own region}
-     * @param mayBeStale whether the row may lack acknowledged writes, so that the replica waits only briefly for a batch
+     * @param mayBeStale whether the row may lack acknowledged writes, so that the replica waits only briefly for a
+     *     batch
      */
     public record Read(long placement, Key key, long deadlineNanos, Row held, boolean isLocal, boolean mayBeStale)
             implements StorageCall.Timed<Row> {
@@ -369,8 +370,9 @@ public final class Requests {
             long instantMillis,
             Mode mode,
             long deadlineNanos,
-            @Nullable Consumer<Execution> onStaged, @Nullable CallTicket ticket) implements StorageCall.Timed<List<Execution>> {
-
+            @Nullable Consumer<Execution> onStaged,
+            @Nullable CallTicket ticket)
+            implements StorageCall.Timed<List<Execution>> {
 
         public Execute(
                 long placement,
@@ -435,7 +437,9 @@ public final class Requests {
             HAS_ASKED,
             /** The replica may have missed a later expiry of a large collection, as for a {@link Mutate}. */
             MAY_LACK_EXPIRY,
-            /** The home runs the commands only after its recovery, and commits their changes in a {@link CommandBatch}. */
+            /**
+             * The home runs the commands only after its recovery, and commits their changes in a {@link CommandBatch}.
+             */
             BATCHED
         }
 

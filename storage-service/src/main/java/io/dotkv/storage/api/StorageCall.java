@@ -48,7 +48,9 @@ public sealed interface StorageCall<R>
                     Requests.Digest,
                     Requests.Mend,
                     Requests.KeepHint,
-                    Requests.Execute, HomeCall, BatchCall {
+                    Requests.Execute,
+                    HomeCall,
+                    BatchCall {
         long deadlineNanos();
     }
 }

@@ -3,6 +3,7 @@ package io.dotkv.storage.api;
 import io.dotkv.kernel.encoding.ByteReader;
 import io.dotkv.kernel.encoding.ByteWriter;
 import io.dotkv.kernel.encoding.MalformedException;
+
 /**
  * The ballot under which batches are proposed and recovered, as in Multi-Paxos. Unlike an epoch, a term is durable.
  *

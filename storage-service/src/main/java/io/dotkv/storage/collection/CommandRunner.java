@@ -86,7 +86,14 @@ public final class CommandRunner {
             boolean mayAdd,
             EarlyExpiries.@Nullable OtherHomes homes) {
 
-        public Attempt(CommandId id, Requests.Execute.Mode mode, Actor own, Supplier<HybridTime> time, long nowMillis, long wallMillis, boolean mayAdd) {
+        public Attempt(
+                CommandId id,
+                Requests.Execute.Mode mode,
+                Actor own,
+                Supplier<HybridTime> time,
+                long nowMillis,
+                long wallMillis,
+                boolean mayAdd) {
             this(id, mode, own, time, nowMillis, wallMillis, mayAdd, null);
         }
 
@@ -181,7 +188,9 @@ public final class CommandRunner {
                                 : command,
                         new Slot(
                                 state, edit, attempt.nowMillis, attempt.id, maxValueBytes, Slot.writerOf(attempt.own)));
-                early = attempt.homes == null ? EarlyExpiries.NONE : EarlyExpiries.of(state, edit, attempt.homes, ports.peers());
+                early = attempt.homes == null
+                        ? EarlyExpiries.NONE
+                        : EarlyExpiries.of(state, edit, attempt.homes, ports.peers());
             }
             boolean changesNothing = reply instanceof Reply.Failed || edit.isEmpty();
             Delta removal = changesNothing && !isPending && !early.areNone()
@@ -419,7 +428,9 @@ public final class CommandRunner {
                     reply, existed && isGone() ? Executed.Effect.DELETED : Executed.Effect.CHANGED, delta, requestId);
         }
 
-        /** Stages only the removal of what has expired. It has no write id, since the command itself changes nothing. */
+        /**
+         * Stages only the removal of what has expired. It has no write id, since the command itself changes nothing.
+         */
         Delta stageRemoval(EarlyExpiries early) {
             KeyWrite write = writeOf(key, state.row());
             write.recordAsExpiry();

@@ -75,12 +75,16 @@ public record EarlyExpiries(boolean ofKey, List<Row> fields) {
         if (!state.isRead()) {
             return NONE;
         }
-        LargeCollection hash = LargeCollections.hasHead(state.row()) && Iterables.any(state.live(), leaf -> LargeCollections.headOf(leaf) == Kind.HASH)
+        LargeCollection hash = LargeCollections.hasHead(state.row())
+                        && Iterables.any(state.live(), leaf -> LargeCollections.headOf(leaf) == Kind.HASH)
                 ? state.collection(Kind.HASH).rows()
                 : null;
-        List<Row> fields = hash == null ? List.of() : hash.expiredSince(homes.reachedMillis, peers.hasFar() ? 0 : MAX_FIELDS);
+        List<Row> fields =
+                hash == null ? List.of() : hash.expiredSince(homes.reachedMillis, peers.hasFar() ? 0 : MAX_FIELDS);
         if (!fields.isEmpty() && peers.hasFar()) {
-            fields = fields.stream().filter(field -> edit.elements().containsKey(nameOf(field))).toList();
+            fields = fields.stream()
+                    .filter(field -> edit.elements().containsKey(nameOf(field)))
+                    .toList();
         }
         boolean ofKey = areIn(state.row(), state.nowMillis(), homes.reachedMillis) && !peers.hasFar();
         if (!ofKey && fields.isEmpty()) {
@@ -99,7 +103,9 @@ public record EarlyExpiries(boolean ofKey, List<Row> fields) {
         return !ofKey && fields.isEmpty();
     }
 
-    /** Adds the removals to a write, before its edit is planned. That plan deletes the ended leaves of the key's row. */
+    /**
+     * Adds the removals to a write, before its edit is planned. That plan deletes the ended leaves of the key's row.
+     */
     void plan(KeyWrite write, Edit edit, StoredKey state) {
         for (Row field : fields) {
             Bytes name = nameOf(field);

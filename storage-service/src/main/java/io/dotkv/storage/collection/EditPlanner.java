@@ -1,6 +1,5 @@
 package io.dotkv.storage.collection;
 
-import java.util.function.Predicate;
 import com.google.common.collect.Iterables;
 import io.dotkv.commands.Allowance;
 import io.dotkv.commands.CommandException;
@@ -26,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Decides which rows the <i>edit</i> of a command goes to: the change that the command makes to its key. A collection
@@ -203,7 +203,9 @@ final class EditPlanner {
         if (leaving.isEmpty() && (areFirst || !removesLarge)) {
             return;
         }
-        if (areFirst && fresh.areFirst(state.row().leaves().stream().filter(isLeaving).toList(), attempt.own())) {
+        if (areFirst
+                && fresh.areFirst(
+                        state.row().leaves().stream().filter(isLeaving).toList(), attempt.own())) {
             write.inline().removeFirst(isLeaving);
         } else {
             write.inline().remove(isLeaving);

@@ -35,6 +35,7 @@ final class FreshElements {
 
     /** Whether these list leaves surely have no predecessors, which another replica could still have. */
     boolean areFirst(List<Leaf> leaves, Actor own) {
-        return leaves.stream().allMatch(leaf -> leaf.dot().actor().equals(own) && leaf.dot().counter() > freshAfter);
+        return leaves.stream()
+                .allMatch(leaf -> leaf.dot().actor().equals(own) && leaf.dot().counter() > freshAfter);
     }
 }

@@ -1,7 +1,5 @@
 package io.dotkv.storage.collection;
 
-import java.util.function.LongSupplier;
-import java.util.LinkedHashMap;
 import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.Iterators;
 import io.dotkv.kernel.Bytes;
@@ -19,9 +17,11 @@ import io.dotkv.storage.replica.store.NotServedException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -89,7 +89,8 @@ final class LargeCollection implements AutoCloseable {
         try (Overlay.Walk walk = index.walkOrder(between, false)) {
             long bytes = 0;
             for (int left = limit; left > 0 && bytes < KNOWN_BYTES && walk.hasNext(); left--) {
-                bytes += rows.computeIfAbsent(index.rowKey(walk.next().value()), ports::row).weightBytes();
+                bytes += rows.computeIfAbsent(index.rowKey(walk.next().value()), ports::row)
+                        .weightBytes();
             }
         }
         return rows.sequencedValues().stream()

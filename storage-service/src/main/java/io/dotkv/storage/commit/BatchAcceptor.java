@@ -1,16 +1,17 @@
 package io.dotkv.storage.commit;
 
 import com.google.common.collect.Iterables;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import io.dotkv.storage.api.Term;
+import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.BatchHeader;
 import io.dotkv.storage.api.BatchId;
+import io.dotkv.storage.api.Term;
 import io.dotkv.storage.api.TermState;
-import java.util.LinkedHashMap;
-import io.dotkv.kernel.PartitionId;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
 /**
  * The acceptor of Multi-Paxos for the partitions of one storage: their terms, and the batches that it holds. Unlike a
  * log, batches have no order, because a key is in one undecided batch at most.
@@ -58,12 +59,16 @@ public final class BatchAcceptor {
     }
 
     private Term highestPromise(Collection<PartitionId> partitions) {
-        return partitions.stream().map(partition -> termsOf(partition).promised()).reduce(Term.NONE, Term::max);
+        return partitions.stream()
+                .map(partition -> termsOf(partition).promised())
+                .reduce(Term.NONE, Term::max);
     }
 
     /** Whether {@link #hold} would change terms, and drop other batches. */
     public boolean isNews(BatchHeader batch) {
-        return Iterables.any(batch.terms().entrySet(), each -> each.getValue().isAfter(termsOf(each.getKey()).accepted()));
+        return Iterables.any(
+                batch.terms().entrySet(),
+                each -> each.getValue().isAfter(termsOf(each.getKey()).accepted()));
     }
 
     /** Takes the proposal of a home, unless a later term was promised. */
@@ -79,7 +84,9 @@ public final class BatchAcceptor {
 
     /** Takes a batch that a recovery keeps, unless a later term was promised. */
     public boolean restore(BatchHeader batch) {
-        boolean hasEnded = Iterables.any(batch.terms().entrySet(), each -> termsOf(each.getKey()).promised().isAfter(each.getValue()));
+        boolean hasEnded = Iterables.any(
+                batch.terms().entrySet(),
+                each -> termsOf(each.getKey()).promised().isAfter(each.getValue()));
         if (!hasEnded) {
             load(batch);
         }
@@ -99,7 +106,9 @@ public final class BatchAcceptor {
 
     private void dropOutdated(Changes changes) {
         for (BatchHeader batch : held()) {
-            if (Iterables.any(batch.terms().entrySet(), each -> termsOf(each.getKey()).accepted().isAfter(each.getValue()))) {
+            if (Iterables.any(
+                    batch.terms().entrySet(),
+                    each -> termsOf(each.getKey()).accepted().isAfter(each.getValue()))) {
                 forget(batch.id());
                 changes.dropped(batch.id());
             }

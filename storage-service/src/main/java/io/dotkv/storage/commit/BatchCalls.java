@@ -58,11 +58,12 @@ public final class BatchCalls {
                         .findFirst()));
             case BatchCall.Restore it ->
                 it.answeredBy(atAllShards(
-                        state,
-                        shard -> take(
-                                it.placement(),
-                                it.batch().header().partitions(),
-                                () -> held.restore(it.batch(), shard))).whenComplete((_, _) -> held.stored(it.batch().id())));
+                                state,
+                                shard -> take(
+                                        it.placement(),
+                                        it.batch().header().partitions(),
+                                        () -> held.restore(it.batch(), shard)))
+                        .whenComplete((_, _) -> held.stored(it.batch().id())));
             case BatchCall.Accept it ->
                 it.answeredBy(atAllShards(
                         state,
@@ -77,10 +78,10 @@ public final class BatchCalls {
                 yield it.answeredBy(done(true));
             }
             case BatchCall.NoteFull it -> {
-home.noteFull(state.peersOf(it.partition()));
-yield it.answeredBy(done(true));
-}
-case BatchCall.ListHeld it -> it.answeredBy(done(held.report(_ -> true, false)));
+                home.noteFull(state.peersOf(it.partition()));
+                yield it.answeredBy(done(true));
+            }
+            case BatchCall.ListHeld it -> it.answeredBy(done(held.report(_ -> true, false)));
             case BatchCall.CommitProgram it -> it.answeredBy(home.commit(state, it));
             case BatchCall.FindReceipt it -> it.answeredBy(home.find(state, it));
         };

@@ -70,7 +70,9 @@ public final class BatchWaits {
                                 Outcome.refused(ports.state().expired())));
     }
 
-    /** As {@link #read(Predicate, long, Supplier)}, but a read that may be stale runs after a brief wait in any case. */
+    /**
+     * As {@link #read(Predicate, long, Supplier)}, but a read that may be stale runs after a brief wait in any case.
+     */
     public <T> CompletionStage<Outcome<T>> read(
             Predicate<Key> rows, boolean mayBeStale, long deadlineNanos, Supplier<CompletionStage<Outcome<T>>> read) {
         if (!mayBeStale) {
@@ -81,7 +83,9 @@ public final class BatchWaits {
                 ? read.get()
                 : await(
                                 Lists.transform(hidden, each -> each.visible),
-                                Math.min(BRIEF_NANOS, (deadlineNanos - ports.clock().monotonicNanos()) / 4))
+                                Math.min(
+                                        BRIEF_NANOS,
+                                        (deadlineNanos - ports.clock().monotonicNanos()) / 4))
                         .thenCompose(_ -> read.get());
     }
 
@@ -162,7 +166,8 @@ public final class BatchWaits {
         Scheduler.Cancellable alarm = ports.timer().schedule(() -> isOver.complete(false), Math.max(0, nanos));
         var _ = all.thenAccept(haveEnded -> {
             alarm.cancel();
-            if (!held.isClosed()) { ports.timer().execute(() -> isOver.complete(haveEnded));
+            if (!held.isClosed()) {
+                ports.timer().execute(() -> isOver.complete(haveEnded));
             } else {
                 isOver.complete(false);
             }

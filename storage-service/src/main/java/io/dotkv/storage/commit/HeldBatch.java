@@ -1,8 +1,8 @@
 package io.dotkv.storage.commit;
 
-import io.dotkv.storage.program.RecordSlots;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.CommandBatch;
+import io.dotkv.storage.program.RecordSlots;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -11,9 +11,9 @@ final class HeldBatch {
     static final long UNWRITTEN = Long.MAX_VALUE;
 
     final RecordSlots slots;
-final int slot;
+    final int slot;
     final long bytes;
-final long takenNanos;
+    final long takenNanos;
     /** Null unless this process has sealed the batch. */
     final @Nullable TentativeBatch own;
     /**
@@ -32,13 +32,13 @@ final long takenNanos;
     long writeNumber = UNWRITTEN;
 
     boolean isLoaded;
-boolean isStored;
-boolean isStable;
+    boolean isStored;
+    boolean isStable;
     long sinceNanos;
 
     HeldBatch(CommandBatch batch, RecordSlots slots, int slot, @Nullable TentativeBatch own, long nowNanos) {
-this.slots = slots;
-this.takenNanos = nowNanos;
+        this.slots = slots;
+        this.takenNanos = nowNanos;
         this.batch = batch;
         this.bytes = batch.weightBytes();
         this.slot = slot;
@@ -56,11 +56,11 @@ this.takenNanos = nowNanos;
     }
 
     /** Whether the batch waits for this storage, and not for its home. */
-boolean isInWork() {
-return (own == null && !isLoaded && !isStored) || (applying != null && !applying.isDone());
-}
+    boolean isInWork() {
+        return (own == null && !isLoaded && !isStored) || (applying != null && !applying.isDone());
+    }
 
-boolean uses(PartitionId partition) {
+    boolean uses(PartitionId partition) {
         return batch.header().terms().containsKey(partition);
     }
 }

@@ -1,8 +1,5 @@
 package io.dotkv.storage.commit;
 
-import io.dotkv.storage.api.engine.RebuildKeys;
-import java.util.stream.IntStream;
-import io.dotkv.storage.assigned.StorageState;
 import com.google.common.collect.Iterables;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
@@ -19,6 +16,8 @@ import io.dotkv.storage.api.CommandBatch;
 import io.dotkv.storage.api.Term;
 import io.dotkv.storage.api.TermState;
 import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.api.engine.RebuildKeys;
+import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.program.RecordSlots;
 import io.dotkv.storage.shard.EngineHealth;
 import io.dotkv.storage.shard.Shard;
@@ -29,13 +28,14 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The durable state of a storage's {@link BatchAcceptor}, with the contents of its batches and their receipts. The
- * batches are {@link RecordSlots} of the kinds 240 to 247, by shard. The terms are of kind 250, with the partition as the slot: the promised
- * term, the accepted one, and a CRC-32C.
+ * batches are {@link RecordSlots} of the kinds 240 to 247, by shard. The terms are of kind 250, with the partition as
+ * the slot: the promised term, the accepted one, and a CRC-32C.
  *
  * <p>A method with a {@link Shard} is for a task, and stages its changes there. A task that changes terms runs at all
  * shards, so that the disk gets all changes in their order. Any thread.
@@ -51,7 +51,7 @@ public final class HeldBatches {
     private final ReceiptTable receipts = new ReceiptTable(RECEIPT_BYTES);
     private final LinkedHashMap<BatchId, HeldBatch> byId = new LinkedHashMap<>();
     private final List<RecordSlots> batchRecords;
-private final int shards;
+    private final int shards;
     private final RecordSlots termRecords;
     private final Clock clock;
     private final Scheduler timer;
@@ -63,17 +63,18 @@ private final int shards;
     private boolean isClosed;
 
     public HeldBatches(Engine engine, EngineHealth engineHealth, Clock clock, Scheduler timer, int shards) {
-this.shards = shards;
-this.batchRecords = IntStream.range(0, RebuildKeys.SHARD_KINDS).mapToObj(shard -> new RecordSlots(engine, engineHealth, RebuildKeys.kindOfShard(shard))).toList();
+        this.shards = shards;
+        this.batchRecords = IntStream.range(0, RebuildKeys.SHARD_KINDS)
+                .mapToObj(shard -> new RecordSlots(engine, engineHealth, RebuildKeys.kindOfShard(shard)))
+                .toList();
         this.termRecords = new RecordSlots(engine, engineHealth, TERM_RECORDS);
         this.clock = clock;
         this.timer = timer;
     }
 
     /** Reads what earlier processes have left. Returns false if some of it is damaged. */
-public synchronized boolean start() {
-boolean isWhole =
-        termRecords.load("a term", (partition, record) -> {
+    public synchronized boolean start() {
+        boolean isWhole = termRecords.load("a term", (partition, record) -> {
             ByteReader reader = ByteReader.checked(record.array());
             acceptor.merge(
                     new PartitionId(partition),
@@ -81,24 +82,27 @@ boolean isWhole =
                     new Storing(null));
         });
         for (RecordSlots slots : batchRecords) {
-isWhole &= slots.load("a batch of commands", (slot, record) -> load(new HeldBatch(CommandBatch.decode(record), slots, slot, null, clock.monotonicNanos())));
-}
-return isWhole;
-}
+            isWhole &= slots.load(
+                    "a batch of commands",
+                    (slot, record) -> load(
+                            new HeldBatch(CommandBatch.decode(record), slots, slot, null, clock.monotonicNanos())));
+        }
+        return isWhole;
+    }
 
-/** An obsolete record can have the same batch in an earlier term. */
-private void load(HeldBatch found) {
-HeldBatch twin = byId.get(found.batch.id());
-if (twin != null && !firstTerm(found.batch).isAfter(firstTerm(twin.batch))) {
-found.slots.release(found.slot);
-return;
-} else if (twin != null) {
-remove(twin);
-}
-found.isLoaded = true;
-acceptor.load(found.batch.header());
-add(found);
-}
+    /** An obsolete record can have the same batch in an earlier term. */
+    private void load(HeldBatch found) {
+        HeldBatch twin = byId.get(found.batch.id());
+        if (twin != null && !firstTerm(found.batch).isAfter(firstTerm(twin.batch))) {
+            found.slots.release(found.slot);
+            return;
+        } else if (twin != null) {
+            remove(twin);
+        }
+        found.isLoaded = true;
+        acceptor.load(found.batch.header());
+        add(found);
+    }
 
     private static Term firstTerm(CommandBatch batch) {
         return batch.header().terms().values().asList().getFirst();
@@ -153,22 +157,23 @@ add(found);
         if (byId.remove(held.batch.id(), held)) {
             acceptor.forget(held.batch.id());
             held.slots.release(held.slot);
-if (held.batch.isLarge() && !isClosed) {
-// Otherwise a checkpoint would write the obsolete record once more.
-timer.execute(held.slots::deleteObsolete);
-}
+            if (held.batch.isLarge() && !isClosed) {
+                // Otherwise a checkpoint would write the obsolete record once more.
+                timer.execute(held.slots::deleteObsolete);
+            }
             bytes -= held.bytes;
             isEmpty = byId.isEmpty();
             held.visible.complete(held.writeNumber != HeldBatch.UNWRITTEN);
-held.gone.complete(true);
+            held.gone.complete(true);
         }
     }
 
     private void store(CommandBatch batch, @Nullable TentativeBatch own, Shard shard) {
         HeldBatch held = byId.get(batch.id());
         if (held == null) {
-            RecordSlots slots = batchRecords.get(StorageState.shardOf(batch.header().partitions().first(), shards) % RebuildKeys.SHARD_KINDS);
-held = new HeldBatch(batch, slots, slots.take(), own, clock.monotonicNanos());
+            RecordSlots slots = batchRecords.get(
+                    StorageState.shardOf(batch.header().partitions().first(), shards) % RebuildKeys.SHARD_KINDS);
+            held = new HeldBatch(batch, slots, slots.take(), own, clock.monotonicNanos());
             add(held);
         }
         held.batch = batch;
@@ -176,14 +181,14 @@ held = new HeldBatch(batch, slots, slots.take(), own, clock.monotonicNanos());
     }
 
     /** The record of a batch is durable. */
-synchronized void stored(BatchId id) {
-HeldBatch held = byId.get(id);
-if (held != null) {
-held.isStored = true;
-}
-}
+    synchronized void stored(BatchId id) {
+        HeldBatch held = byId.get(id);
+        if (held != null) {
+            held.isStored = true;
+        }
+    }
 
-synchronized TermState termsOf(PartitionId partition) {
+    synchronized TermState termsOf(PartitionId partition) {
         return acceptor.termsOf(partition);
     }
 
@@ -346,12 +351,17 @@ synchronized TermState termsOf(PartitionId partition) {
         return dots;
     }
 
-    /** Whether a batch of this partition has not been applied for so long that a value which it renews can seem expired. */
-public boolean hidesOld(PartitionId partition) {
-return !which(each -> each.isHidden() && each.uses(partition) && (each.isLoaded || clock.monotonicNanos() - each.takenNanos > OLD_NANOS)).isEmpty();
-}
+    /**
+     * Whether a batch of this partition has not been applied for so long that a value which it renews can seem expired.
+     */
+    public boolean hidesOld(PartitionId partition) {
+        return !which(each -> each.isHidden()
+                        && each.uses(partition)
+                        && (each.isLoaded || clock.monotonicNanos() - each.takenNanos > OLD_NANOS))
+                .isEmpty();
+    }
 
-private void tickLater() {
+    private void tickLater() {
         if (!isTicking && !isClosed && (!isEmpty || Iterables.any(batchRecords, RecordSlots::hasObsolete))) {
             isTicking = true;
             timer.schedule(this::tick, TICK_NANOS);
@@ -369,10 +379,10 @@ private void tickLater() {
     }
 
     synchronized boolean isClosed() {
-return isClosed;
-}
+        return isClosed;
+    }
 
-/** Ends all waits. */
+    /** Ends all waits. */
     void close() {
         synchronized (this) {
             isClosed = true;

@@ -1,6 +1,5 @@
 package io.dotkv.storage.commit;
 
-import java.util.concurrent.TimeUnit;
 import com.google.common.collect.Iterables;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.BatchCall;
@@ -31,6 +30,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -40,13 +40,13 @@ import org.jspecify.annotations.Nullable;
 public final class HomeBatches {
     private static final long FULL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-private final BatchPorts ports;
+    private final BatchPorts ports;
     private final BatchOutbox outbox;
     private final AtomicLong numbers = new AtomicLong();
     /** The tickets that have a receipt in a tentative batch. */
     private final Set<CallTicket> pending = ConcurrentHashMap.newKeySet();
-/** The sets of peers that have lately been too full for a batch. */
-private final Set<List<Integer>> fullPeers = ConcurrentHashMap.newKeySet();
+    /** The sets of peers that have lately been too full for a batch. */
+    private final Set<List<Integer>> fullPeers = ConcurrentHashMap.newKeySet();
 
     public HomeBatches(BatchPorts ports) {
         this.ports = ports;
@@ -84,17 +84,18 @@ private final Set<List<Integer>> fullPeers = ConcurrentHashMap.newKeySet();
     }
 
     void noteFull(List<Integer> peers) {
-if (fullPeers.add(peers)) {
-ports.timer().schedule(() -> fullPeers.remove(peers), FULL_NANOS);
-}
-}
+        if (fullPeers.add(peers)) {
+            ports.timer().schedule(() -> fullPeers.remove(peers), FULL_NANOS);
+        }
+    }
 
-/** Whether the other replicas of a partition are believed to take a batch that adds data. */
-public boolean havePeersRoom(StorageState.Found found) {
-return fullPeers.isEmpty() || !fullPeers.contains(found.state().peersOf(found.replica().partition()));
-}
+    /** Whether the other replicas of a partition are believed to take a batch that adds data. */
+    public boolean havePeersRoom(StorageState.Found found) {
+        return fullPeers.isEmpty()
+                || !fullPeers.contains(found.state().peersOf(found.replica().partition()));
+    }
 
-boolean hasTerm(Replica replica) {
+    boolean hasTerm(Replica replica) {
         return ports.held()
                 .termsOf(replica.partition())
                 .promised()

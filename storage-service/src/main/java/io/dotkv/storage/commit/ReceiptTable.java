@@ -1,15 +1,16 @@
 package io.dotkv.storage.commit;
 
+import io.dotkv.storage.api.CallReceipt;
+import io.dotkv.storage.api.CallTicket;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.Objects;
-import io.dotkv.storage.api.CallReceipt;
-import java.util.ArrayList;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 import java.util.LinkedHashMap;
-import io.dotkv.storage.api.CallTicket;
+import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The receipts of the committed batches that a storage knows, as in the client table of Viewstamped Replication. A
  * receipt stays until a later ticket of its sender has a higher floor. If memory runs out, the table raises the floor
@@ -49,7 +50,8 @@ public final class ReceiptTable {
         }
         while (bytes > maxBytes) {
             // A slow call holds back the floor of its sender, whose other receipts then fill the table.
-            dropOldest(Collections.max(senders.sequencedValues(), Comparator.comparingInt(each -> each.byNumber.size())));
+            dropOldest(
+                    Collections.max(senders.sequencedValues(), Comparator.comparingInt(each -> each.byNumber.size())));
         }
     }
 

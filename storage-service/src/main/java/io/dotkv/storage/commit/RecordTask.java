@@ -1,7 +1,7 @@
 package io.dotkv.storage.commit;
 
-import io.dotkv.storage.api.BatchId;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.storage.api.BatchId;
 import io.dotkv.storage.api.CommandBatch;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
@@ -23,7 +23,7 @@ final class RecordTask<T> implements Task {
     private @Nullable Outcome<T> result;
     private List<PartitionId> partitions = List.of();
     private @Nullable BatchId stored;
-private long sizeBytes;
+    private long sizeBytes;
     private long written;
 
     /** @param body runs under the lock of {@code held}, so that no pull begins between its checks and its changes */
@@ -36,7 +36,7 @@ private long sizeBytes;
     RecordTask<T> holding(CommandBatch batch) {
         partitions = batch.header().partitions().asList();
         sizeBytes = batch.weightBytes();
-stored = batch.id();
+        stored = batch.id();
         return this;
     }
 
@@ -77,9 +77,9 @@ stored = batch.id();
     @Override
     public void durable() {
         held.synced(written);
-if (stored != null) {
-held.stored(stored);
-}
+        if (stored != null) {
+            held.stored(stored);
+        }
         answer.complete(Objects.requireNonNull(result));
     }
 

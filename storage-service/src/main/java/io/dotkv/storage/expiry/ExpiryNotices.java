@@ -1,9 +1,9 @@
 package io.dotkv.storage.expiry;
 
-import io.dotkv.kernel.Marks;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.Marks;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.kernel.collections.Kind;

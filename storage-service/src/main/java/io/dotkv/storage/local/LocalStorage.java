@@ -164,7 +164,9 @@ public final class LocalStorage implements Storage {
         this.batches = new BatchCalls(ofBatches);
         this.waits = new BatchWaits(ofBatches);
         opener.onOpen(replica -> {
-            replica.maintenance().awaitBatches(() -> held.unappliedOrigins(replica.partition()), () -> held.hidesOld(replica.partition()));
+            replica.maintenance()
+                    .awaitBatches(
+                            () -> held.unappliedOrigins(replica.partition()), () -> held.hidesOld(replica.partition()));
             replica.rollbackLog().alsoCover(programs::isUndecided, () -> hasStuckProgram(replica));
             replica.countConflictsIn(farConflicts);
             replica.expiry().readAheadBy(keys -> rowReaders.fetches().readAhead(keys, _ -> replica.partition()));
@@ -182,8 +184,8 @@ public final class LocalStorage implements Storage {
         this.commands = new CommandCalls(ofBatches, batches.home(), room::isLeft, caches);
         programs.start();
         if (!held.start()) {
-opener.distrustDisk();
-}
+            opener.distrustDisk();
+        }
         shards.forEach(Shard::start);
         this.periodic = new PeriodicWork(environment, engineHealth, assigned, loss, readers);
         periodic.start(settings, room);

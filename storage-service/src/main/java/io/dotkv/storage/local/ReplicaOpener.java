@@ -42,7 +42,7 @@ final class ReplicaOpener {
     private final List<HotRowTable> tables;
 
     private Consumer<Replica> onOpen = _ -> {};
-private boolean isDistrusted;
+    private boolean isDistrusted;
 
     /**
      * @param isAccepted whether somebody has said that the data is the newest there is
@@ -67,11 +67,11 @@ private boolean isDistrusted;
     }
 
     /** Has each replica that is opened catch up before it votes. */
-void distrustDisk() {
-isDistrusted = true;
-}
+    void distrustDisk() {
+        isDistrusted = true;
+    }
 
-/** Those that the storage holds no longer. */
+    /** Those that the storage holds no longer. */
     ReleasedReplicas released() {
         return released;
     }

@@ -112,11 +112,20 @@ final class SnapshotReads {
             }
         };
         boolean needsCheck = request.placement() != 0 && !request.mayBeStale();
-var _ = limited(
+        var _ = limited(
                         state,
                         scans,
                         "too many scans run at once on this node",
-                        () -> withSnapshots(state, wanted, frozen -> (needsCheck ? check.showsOnlyCommitted(partition -> request.partitions().isEmpty() || request.partitions().contains(partition)) : CompletableFuture.completedFuture(true)).thenCompose(mayShow -> mayShow ? page.apply(frozen) : refused(state.recovers()))))
+                        () -> withSnapshots(
+                                state,
+                                wanted,
+                                frozen -> (needsCheck
+                                                ? check.showsOnlyCommitted(partition -> request.partitions()
+                                                                .isEmpty()
+                                                        || request.partitions().contains(partition))
+                                                : CompletableFuture.completedFuture(true))
+                                        .thenCompose(
+                                                mayShow -> mayShow ? page.apply(frozen) : refused(state.recovers()))))
                 .whenComplete((done, failure) -> {
                     if (failure == null) {
                         answer.complete(done);

@@ -1,6 +1,5 @@
 package io.dotkv.storage.program;
 
-import java.util.function.Predicate;
 import com.google.common.collect.Sets;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
@@ -13,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Finds out whether data that was read from some partitions may be sent to a feed, a backup or another replica. It may
@@ -29,7 +29,7 @@ public final class ExportCheck {
     private final Function<Key, PartitionId> partitionOf;
     private final Clock clock;
     private final long undoneBefore;
-private final long voidedBefore;
+    private final long voidedBefore;
     private final long untilNanos;
     private Set<PartitionId> withheld = Set.of();
 
@@ -38,7 +38,7 @@ private final long voidedBefore;
         this.partitionOf = partitionOf;
         this.clock = clock;
         this.undoneBefore = programs.undone();
-this.voidedBefore = programs.voided();
+        this.voidedBefore = programs.voided();
         this.untilNanos = clock.monotonicNanos() + WAIT_NANOS;
     }
 
@@ -79,23 +79,25 @@ this.voidedBefore = programs.voided();
     }
 
     /**
- * Whether a scan of these partitions shows no batch that is void or stays undecided. It does not wait for an open
- * program, whose own scan it may be.
- */
-public CompletionStage<Boolean> showsOnlyCommitted(Predicate<PartitionId> isRead) {
-List<StagedProgram> seen = programs.listed();
-CompletionStage<Boolean> all = CompletableFuture.completedFuture(programs.voided() == voidedBefore);
-for (StagedProgram program : seen) {
-if (program.isSealed() && program.isShown() && program.keys().stream().map(partitionOf).anyMatch(isRead)) {
-CompletableFuture<Boolean> isOver = new CompletableFuture<>();
-watch(program, false, isOver);
-all = all.thenCombine(isOver, Boolean::logicalAnd);
-}
-}
-return all;
-}
+     * Whether a scan of these partitions shows no batch that is void or stays undecided. It does not wait for an open
+     * program, whose own scan it may be.
+     */
+    public CompletionStage<Boolean> showsOnlyCommitted(Predicate<PartitionId> isRead) {
+        List<StagedProgram> seen = programs.listed();
+        CompletionStage<Boolean> all = CompletableFuture.completedFuture(programs.voided() == voidedBefore);
+        for (StagedProgram program : seen) {
+            if (program.isSealed()
+                    && program.isShown()
+                    && program.keys().stream().map(partitionOf).anyMatch(isRead)) {
+                CompletableFuture<Boolean> isOver = new CompletableFuture<>();
+                watch(program, false, isOver);
+                all = all.thenCombine(isOver, Boolean::logicalAnd);
+            }
+        }
+        return all;
+    }
 
-private static Set<PartitionId> with(Set<PartitionId> some, List<PartitionId> more) {
+    private static Set<PartitionId> with(Set<PartitionId> some, List<PartitionId> more) {
         Set<PartitionId> all = new TreeSet<>(some);
         all.addAll(more);
         return all;

@@ -59,7 +59,7 @@ public final class RecordSlots {
      * @param subject names one record in the log
      */
     public synchronized boolean load(String subject, Loader loader) {
-boolean isWhole = true;
+        boolean isWhole = true;
         try (Cursor records = engine.scan(start, end)) {
             while (records.next()) {
                 int slot = ByteBuffer.wrap(records.key()).getInt(start.length);
@@ -72,16 +72,16 @@ boolean isWhole = true;
                     }
                 } catch (MalformedException e) {
                     LOG.warn("The record of {} is damaged: {}", subject, e.getMessage());
-isWhole = false;
+                    isWhole = false;
                     obsolete.add(slot);
                 }
             }
         } catch (DamagedDataException e) {
             LOG.warn("The record of {} is damaged: {}", subject, e.getMessage());
-isWhole = false;
+            isWhole = false;
         }
-    return isWhole;
-}
+        return isWhole;
+    }
 
     /** A free slot. The caller stores its record. */
     public synchronized int take() {

@@ -39,7 +39,7 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
     private final List<Runnable> waiting = new ArrayList<>(0);
     private volatile State state = State.OPEN;
     private volatile boolean isShown;
-private volatile boolean isSealed;
+    private volatile boolean isSealed;
     private long heldBytes;
     private int idleTicks;
     private ProgramRecords.@Nullable Stored record;
@@ -68,7 +68,7 @@ private volatile boolean isSealed;
     public static StagedProgram ofBatch() {
         StagedProgram program = new StagedProgram(0);
         program.state = State.ENDING;
-program.seal();
+        program.seal();
         return program;
     }
 
@@ -77,15 +77,15 @@ program.seal();
     }
 
     void seal() {
-isSealed = true;
-}
+        isSealed = true;
+    }
 
-/** Whether the writes have been proposed for a commit. */
-boolean isSealed() {
-return isSealed;
-}
+    /** Whether the writes have been proposed for a commit. */
+    boolean isSealed() {
+        return isSealed;
+    }
 
-State state() {
+    State state() {
         return state;
     }
 

@@ -88,7 +88,7 @@ public final class StagedPrograms implements Holders.Programs {
 
     private final AtomicLong heldBytes = new AtomicLong();
     private final AtomicLong undone = new AtomicLong();
-private final AtomicLong voided = new AtomicLong();
+    private final AtomicLong voided = new AtomicLong();
     private boolean isTicking;
     private boolean isClosed;
 
@@ -176,11 +176,11 @@ private final AtomicLong voided = new AtomicLong();
     }
 
     /** How many of the undone programs were sealed. */
-long voided() {
-return voided.get();
-}
+    long voided() {
+        return voided.get();
+    }
 
-synchronized boolean isClosed() {
+    synchronized boolean isClosed() {
         return isClosed;
     }
 
@@ -299,9 +299,9 @@ synchronized boolean isClosed() {
     public boolean seal(StagedProgram program, ProgramId id, int writes) {
         boolean isSealed = program.isMeantBy(id, writes) && beginEnd(program);
         if (isSealed) {
-program.seal();
-} else {
-undo(program);
+            program.seal();
+        } else {
+            undo(program);
         }
         return isSealed;
     }
@@ -399,7 +399,7 @@ undo(program);
 
     private void undone(StagedProgram program) {
         undone.incrementAndGet();
-voided.addAndGet(program.isSealed() ? 1 : 0);
+        voided.addAndGet(program.isSealed() ? 1 : 0);
         moved(program, State.ENDING, State.UNDONE);
     }
 

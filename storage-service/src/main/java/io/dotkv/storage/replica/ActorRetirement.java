@@ -96,7 +96,8 @@ final class ActorRetirement {
                 // The engine has noted it, and is rebuilt at the next start.
                 return;
             }
-            if (showing.isEmpty() || (own != null && !isRetired(own) && showing.stream().allMatch(rows::mayRewrite))) {
+            if (showing.isEmpty()
+                    || (own != null && !isRetired(own) && showing.stream().allMatch(rows::mayRewrite))) {
                 showing.forEach(key -> rewrite(key, own, wallMillis));
                 recent.add(new Closed(
                         retirement.first(), log.clock().floorOf(retirement.node()), retirement.endOf(partition)));

@@ -1,6 +1,5 @@
 package io.dotkv.storage.replica;
 
-import java.util.function.BooleanSupplier;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
@@ -17,6 +16,7 @@ import io.dotkv.storage.replica.write.ChangedKeys;
 import io.dotkv.storage.replica.write.EmptyDatabases;
 import io.dotkv.storage.replica.write.RowWriter;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +53,7 @@ public final class ReplicaMaintenance {
     private @Nullable Agreed lastAgreed;
     private DotSet lastClock = DotSet.EMPTY;
     private long lastClockNanos;
-private BooleanSupplier mayLackRenewal = () -> false;
+    private BooleanSupplier mayLackRenewal = () -> false;
     private Supplier<DotSet> unapplied = () -> DotSet.EMPTY;
     private volatile boolean watched;
     private volatile Isolation isolation = Isolation.NONE;
@@ -192,8 +192,8 @@ private BooleanSupplier mayLackRenewal = () -> false;
      * @param origins gives a dot of each of their actors, which must not be retired
      * @param areOld whether they may renew a value that seems to have expired
      */
-public void awaitBatches(Supplier<DotSet> origins, BooleanSupplier areOld) {
-mayLackRenewal = areOld;
+    public void awaitBatches(Supplier<DotSet> origins, BooleanSupplier areOld) {
+        mayLackRenewal = areOld;
         unapplied = origins;
     }
 
@@ -260,7 +260,10 @@ mayLackRenewal = areOld;
      */
     public int expire(long wallMillis, int limit, Consumer<Key> onDamage) {
         Actor own = sweepingActor();
-        if (own == null || mayLackRenewal.getAsBoolean()) { return 0; } Isolation known = isolation;
+        if (own == null || mayLackRenewal.getAsBoolean()) {
+            return 0;
+        }
+        Isolation known = isolation;
         long everywhere = peers.passedEverywhere(wallMillis, rows.clock());
         Passed passed = new Passed(
                 everywhere,

@@ -164,17 +164,17 @@ final class OpenBatch {
         Engine.Batch keptEntries = entries;
         long keptBytes = bytes;
         boolean hadDeferred = hasDeferred;
-List<Replica> keptAlone = List.copyOf(alone);
-long keptAloneBytes = aloneBytes;
-alone.clear();
-aloneBytes = 0;
+        List<Replica> keptAlone = List.copyOf(alone);
+        long keptAloneBytes = aloneBytes;
+        alone.clear();
+        aloneBytes = 0;
         clear();
         try {
             pending.setAside(otherBatches);
         } finally {
             changed.addAll(kept);
-alone.addAll(keptAlone);
-aloneBytes += keptAloneBytes;
+            alone.addAll(keptAlone);
+            aloneBytes += keptAloneBytes;
             entries = keptEntries;
             bytes += keptBytes;
             hasDeferred |= hadDeferred;

@@ -1,10 +1,11 @@
 package io.dotkv.storage.commit;
 
-import io.dotkv.storage.api.CallTicket;
-import io.dotkv.storage.api.CallReceipt;
-import org.junit.jupiter.api.Test;
-import io.dotkv.kernel.Bytes;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dotkv.kernel.Bytes;
+import io.dotkv.storage.api.CallReceipt;
+import io.dotkv.storage.api.CallTicket;
+import org.junit.jupiter.api.Test;
 
 class ReceiptRoomTest {
 

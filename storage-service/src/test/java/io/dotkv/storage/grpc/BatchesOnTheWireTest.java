@@ -55,7 +55,8 @@ class BatchesOnTheWireTest {
     private static final BatchId EARLIER = new BatchId(new Actor(4, 5), 1);
     private static final KeyDot WRITE = new KeyDot(CallsOnTheWireTest.KEY, CallsOnTheWireTest.EVENT);
     private static final CallTicket TICKET = new CallTicket(-7, 9, 8, 11);
-    private static final List<CallReceipt> RECEIPTS = List.of(CallReceipt.unknown(new CallTicket(5, 0, 3, 0)),
+    private static final List<CallReceipt> RECEIPTS = List.of(
+            CallReceipt.unknown(new CallTicket(5, 0, 3, 0)),
             CallReceipt.answered(TICKET, Bytes.utf8("replies")),
             CallReceipt.cancelled(TICKET),
             CallReceipt.unknown(TICKET));
@@ -113,7 +114,7 @@ class BatchesOnTheWireTest {
                 new BatchCall.Accept(7, TERM, TERMS.keySet(), List.of(ID), List.of(WRITE), deadline),
                 new BatchCall.Accepted(12, List.of(WRITE), RECEIPTS, Long.MAX_VALUE));
         wire.cross(new BatchCall.NoteFull(new PartitionId(0), deadline), true);
-wire.cross(new BatchCall.Undo(List.of(ID, EARLIER), deadline), true);
+        wire.cross(new BatchCall.Undo(List.of(ID, EARLIER), deadline), true);
         wire.cross(new BatchCall.Open(TERM, EPOCHS, RECEIPTS, 14, deadline), true);
     }
 

@@ -1,7 +1,5 @@
 package io.dotkv.storage.replica;
 
-import io.dotkv.storage.collection.EarlyExpiries;
-import io.dotkv.storage.api.WriteId;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
@@ -19,7 +17,9 @@ import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.WriteId;
 import io.dotkv.storage.collection.CommandRunner;
+import io.dotkv.storage.collection.EarlyExpiries;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -108,7 +108,9 @@ final class CommandedReplicas {
                                 wallMillis,
                                 wallMillis,
                                 true,
-                                aheadMillis == 0 ? null : new EarlyExpiries.OtherHomes(() -> wallMillis - aheadMillis, true)));
+                                aheadMillis == 0
+                                        ? null
+                                        : new EarlyExpiries.OtherHomes(() -> wallMillis - aheadMillis, true)));
         if (execution.delta() != null) {
             host.write();
             changes.add(execution);

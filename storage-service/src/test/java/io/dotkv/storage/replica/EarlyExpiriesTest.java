@@ -15,7 +15,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A home whose clock is ahead finds a key expired, and the next home has the right time. */
 class EarlyExpiriesTest {
-    private static final String MANY = IntStream.range(0, 200).mapToObj(Integer::toString).collect(Collectors.joining(" "));
+    private static final String MANY =
+            IntStream.range(0, 200).mapToObj(Integer::toString).collect(Collectors.joining(" "));
 
     private final CommandedReplicas replicas = new CommandedReplicas(new SeededRandom(1)).inBatches();
     private final Host home = replicas.hosts.getFirst();
@@ -55,7 +56,8 @@ class EarlyExpiriesTest {
         replicas.wallMillis -= 5_000;
         replicas.aheadMillis = 0;
 
-        assertThat(String.join(" ", CommandedReplicas.wordsOf(run(next, ask).reply()))).isEqualTo(expected);
+        assertThat(String.join(" ", CommandedReplicas.wordsOf(run(next, ask).reply())))
+                .isEqualTo(expected);
         run(next, "del");
         replicas.assertNothingIsLeft(Kind.HASH);
     }

@@ -44,15 +44,19 @@ class FreshElementsTest {
             switch (random.nextInt(6)) {
                 case 0 -> {
                     String prefix = step + ".";
-                    List<String> values = IntStream.range(0, all.any(List.of(1, 2, 40))).mapToObj(at -> prefix + at).toList();
+                    List<String> values = IntStream.range(0, all.any(List.of(1, 2, 40)))
+                            .mapToObj(at -> prefix + at)
+                            .toList();
                     all.run(host, end + "push " + String.join(" ", values));
                     left.addAll(values);
                 }
-                case 1, 2 -> all.run(host, end + "pop " + all.any(List.of(1, 1, 9))).forEach(left::remove);
-                case 3 -> all.run(host, "lindex " + index).forEach(value -> {
-                    all.run(host, "lset " + index + " " + value);
-                    rewritten.add(value);
-                });
+                case 1, 2 ->
+                    all.run(host, end + "pop " + all.any(List.of(1, 1, 9))).forEach(left::remove);
+                case 3 ->
+                    all.run(host, "lindex " + index).forEach(value -> {
+                        all.run(host, "lset " + index + " " + value);
+                        rewritten.add(value);
+                    });
                 default -> all.disturb(host);
             }
         }
@@ -97,7 +101,8 @@ class FreshElementsTest {
     void aPopOfAYoungListSendsBothReplicasAtMostAKilobyte(String push, int size) {
         IntStream.range(0, size).forEach(_ -> run(home, push + JOB));
 
-        PackedWrites.Write pop = new PackedWrites.Write(Objects.requireNonNull(run(home, "lpop").delta()), "");
+        PackedWrites.Write pop =
+                new PackedWrites.Write(Objects.requireNonNull(run(home, "lpop").delta()), "");
 
         assertThat(2 * new PackedWrites(List.of(pop)).encode().length()).isLessThan(1_000);
     }

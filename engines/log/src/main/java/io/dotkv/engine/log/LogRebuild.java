@@ -37,8 +37,8 @@ final class LogRebuild {
             }
         } else if (Arrays.compareUnsigned(key, RebuildKeys.startOfStorage()) >= 0) {
             // Terms and batches of commands go with the kept writes.
-losesKeptWrites = true;
-losesId = true;
+            losesKeptWrites = true;
+            losesId = true;
         } else {
             partitions.add(LiveBytes.prefixOf(key));
         }

@@ -129,17 +129,19 @@ final class RocksRebuild {
 
     /** Without its id the storage takes its disk for a new one, and all of its replicas catch up before they vote. */
     private void copyOfStorage(RocksDB from, RocksDB to) throws RocksDBException {
-boolean isWhole = true;
- try { copy(from, to, RebuildKeys.startOfStorage(), RebuildKeys.recordOfStorage());
+        boolean isWhole = true;
+        try {
+            copy(from, to, RebuildKeys.startOfStorage(), RebuildKeys.recordOfStorage());
         } catch (RocksDBException e) {
             leaveOut(e, to, RebuildKeys.startOfStorage(), RebuildKeys.recordOfStorage());
             LOG.warn("Writes that were kept for other nodes are unreadable, and lost here.");
-LOG.warn("Batches of commands may be lost with them: all partitions catch up before they vote.");
-isWhole = false;
-} try {
-if (isWhole) {
-copyKey(from, to, RebuildKeys.recordOfStorage());
-}
+            LOG.warn("Batches of commands may be lost with them: all partitions catch up before they vote.");
+            isWhole = false;
+        }
+        try {
+            if (isWhole) {
+                copyKey(from, to, RebuildKeys.recordOfStorage());
+            }
         } catch (RocksDBException e) {
             leaveOut(e, to, RebuildKeys.recordOfStorage(), RebuildKeys.recordOfEngine(0, 0));
             LOG.warn("The id of the storage is unreadable: all partitions catch up before they vote.");

@@ -53,7 +53,12 @@ public record PendingPop(Verb pop, long expiresMillis, List<Bytes> words) {
 
     /** The command that runs a pop with a count, and records it. */
     public static Command take(Bytes token, Command pop) {
-        return Command.of(TAKE, pop.key(), token, Bytes.utf8(pop.verb().name()), pop.arguments().getFirst());
+        return Command.of(
+                TAKE,
+                pop.key(),
+                token,
+                Bytes.utf8(pop.verb().name()),
+                pop.arguments().getFirst());
     }
 
     public static Command done(Bytes token, Key key) {
@@ -99,7 +104,8 @@ public record PendingPop(Verb pop, long expiresMillis, List<Bytes> words) {
     }
 
     private Bytes encode() {
-        ByteWriter out = new ByteWriter(32 + words.stream().mapToInt(word -> word.length() + 4).sum());
+        ByteWriter out = new ByteWriter(
+                32 + words.stream().mapToInt(word -> word.length() + 4).sum());
         out.writeBytes(Bytes.utf8(pop.name()));
         out.writeLong(expiresMillis);
         words.forEach(out::writeBytes);
@@ -124,7 +130,9 @@ public record PendingPop(Verb pop, long expiresMillis, List<Bytes> words) {
 
     static Verb popNamed(Bytes name) {
         Verb pop = Verbs.find(Argument.shown(name));
-        if (pop == null || !List.of(Verbs.LPOP, Verbs.RPOP, Verbs.ZPOPMIN, Verbs.ZPOPMAX).contains(pop)) {
+        if (pop == null
+                || !List.of(Verbs.LPOP, Verbs.RPOP, Verbs.ZPOPMIN, Verbs.ZPOPMAX)
+                        .contains(pop)) {
             throw CommandException.syntax();
         }
         return pop;

@@ -153,7 +153,9 @@ public final class Draft {
      */
     private ExpiryRole roleAt(Bytes path) {
         boolean isMark = path.equals(Marks.EXPIRY);
-        if (kept.isEmpty() || role.isOwn() || !(isMark || (role.equals(ExpiryRole.KEEPS) && PlainLeaves.isOfString(path)))) {
+        if (kept.isEmpty()
+                || role.isOwn()
+                || !(isMark || (role.equals(ExpiryRole.KEEPS) && PlainLeaves.isOfString(path)))) {
             return role;
         }
         long ageMillis = -1;

@@ -1,23 +1,23 @@
 package io.dotkv.redis.blocking;
 
-import io.dotkv.replication.api.Consistency;
-import io.dotkv.redis.database.Keyspace;
-import io.dotkv.redis.database.Errors;
-import java.util.Objects;
 import com.google.common.primitives.Longs;
-import io.dotkv.kernel.Bytes;
-import io.dotkv.commands.verbs.Claim;
-import io.dotkv.commands.verbs.PendingPop;
-import io.dotkv.kernel.collections.PopRow;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.verbs.Claim;
+import io.dotkv.commands.verbs.PendingPop;
+import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.collections.PopRow;
 import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.database.KeyProgram;
+import io.dotkv.redis.database.Keyspace;
 import io.dotkv.redis.database.Scope;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.Session;
+import io.dotkv.replication.api.Consistency;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -64,7 +64,11 @@ final class Delivery {
      * @param unconfirmed keeps each pop until its client confirms it by a further command; null if a reply counts as
      *     arrived when it has left the node
      */
-    Delivery(Session session, CommandSpec command, @Nullable PendingPops pendingPops, @Nullable UnconfirmedPops unconfirmed) {
+    Delivery(
+            Session session,
+            CommandSpec command,
+            @Nullable PendingPops pendingPops,
+            @Nullable UnconfirmedPops unconfirmed) {
         this.pendingPops = pendingPops;
         this.session = session;
         this.command = command;
@@ -109,7 +113,8 @@ final class Delivery {
             boolean isRepeated = needsRepeat(first, session.databases().clock().monotonicNanos() - begunNanos);
             return (isRepeated ? keyspace.run(taking) : CompletableFuture.completedFuture(first)).thenCompose(reply -> {
                 if (reply instanceof Reply.Bulk(Bytes taken)) {
-                    return CompletableFuture.completedFuture(PendingPop.decode(taken).popped());
+                    return CompletableFuture.completedFuture(
+                            PendingPop.decode(taken).popped());
                 } else if (isRepeated || Reply.hasCause(reply, Reply.Cause.UNKNOWN)) {
                     abandon();
                 } else {
@@ -135,7 +140,8 @@ final class Delivery {
     }
 
     private CompletionStage<Reply> claim(Command pop, Keyspace keyspace) {
-        Command claiming = Claim.of(Bytes.wrap(Longs.toByteArray(session.caller().random().nextLong())), pop);
+        Command claiming =
+                Claim.of(Bytes.wrap(Longs.toByteArray(session.caller().random().nextLong())), pop);
         return keyspace.require(claiming).thenCompose(planned -> {
             Claim claim = Claim.madeBy(claiming, planned);
             if (claim == null) {
@@ -166,8 +172,11 @@ final class Delivery {
             if (sent.isDone() && !sent.resultNow()) {
                 return pending != null ? endPending(false) : leave(claimed, undo);
             } else if (pending != null && unconfirmed != null) {
-                return unconfirmed.counts().take(database, undo).thenAcceptAsync(
-                        counts -> endWhenConfirmed(counts, undo, arrived), session.scheduler()::execute);
+                return unconfirmed
+                        .counts()
+                        .take(database, undo)
+                        .thenAcceptAsync(
+                                counts -> endWhenConfirmed(counts, undo, arrived), session.scheduler()::execute);
             } else if (pending != null) {
                 CompletionStage<Void> ended = sent.thenCompose(this::endPending);
                 return sent.isDone() ? ended : DONE;
@@ -181,7 +190,8 @@ final class Delivery {
     }
 
     private CompletionStage<Void> endPending(boolean hasArrived) {
-        return Objects.requireNonNull(pendingPops).end(Objects.requireNonNull(pending), hasArrived, session.scheduler());
+        return Objects.requireNonNull(pendingPops)
+                .end(Objects.requireNonNull(pending), hasArrived, session.scheduler());
     }
 
     /** If some elements have reached the limit of {@link ReturnCounts}, only the others return, by a plain push. */
@@ -189,13 +199,16 @@ final class Delivery {
         List<Command> rest = counts.undo();
         var _ = arrived.thenCompose(hasArrived -> hasArrived
                 ? endPending(true)
-                : counts.raise().thenComposeAsync(
-                        _ -> rest.equals(undo)
-                                ? endPending(false)
-                                : rest.isEmpty()
-                                        ? endPending(true)
-                                        : run(rest).thenCompose(pushed -> endPending(!(pushed instanceof Reply.Failed))),
-                        session.scheduler()::execute));
+                : counts.raise()
+                        .thenComposeAsync(
+                                _ -> rest.equals(undo)
+                                        ? endPending(false)
+                                        : rest.isEmpty()
+                                                ? endPending(true)
+                                                : run(rest)
+                                                        .thenCompose(pushed ->
+                                                                endPending(!(pushed instanceof Reply.Failed))),
+                                session.scheduler()::execute));
     }
 
     private CompletionStage<?> atMostSendingTime(CompletionStage<Boolean> sent) {
@@ -216,10 +229,7 @@ final class Delivery {
      * {@link ReturnCounts} is not pushed back again, or it would return for ever if its clients never confirm.
      */
     private CompletionStage<Void> removeUnconfirmed(
-            UnconfirmedPops pops,
-            @Nullable Claimed claimed,
-            List<Command> undo,
-            CompletableFuture<Boolean> arrived) {
+            UnconfirmedPops pops, @Nullable Claimed claimed, List<Command> undo, CompletableFuture<Boolean> arrived) {
         Executor here = session.scheduler()::execute;
         boolean isStrict = session.caller().isStrict(database);
         return pops.counts().take(database, undo).thenCompose(counts -> {

@@ -1,10 +1,8 @@
 package io.dotkv.redis.blocking;
 
-import io.dotkv.replication.api.RequestContext;
-import io.dotkv.replication.api.Principal;
-import io.dotkv.kernel.trace.TraceContext;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.trace.TraceContext;
 import io.dotkv.redis.database.Databases;
 import io.dotkv.replication.api.AppliedWrite;
 import io.dotkv.replication.api.ContextToken;
@@ -12,7 +10,9 @@ import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.PageToken;
 import io.dotkv.replication.api.PlainValues;
 import io.dotkv.replication.api.Portion;
+import io.dotkv.replication.api.Principal;
 import io.dotkv.replication.api.Replication;
+import io.dotkv.replication.api.RequestContext;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.ScanPage;
 import io.dotkv.storage.api.Mutation;

@@ -54,7 +54,9 @@ public final class PendingPops {
     /** No other node undoes a pop within this time. */
     static final long SAFE_NANOS = (SWEEPS - 1) * PAUSE_NANOS;
 
-    /** Without any cause, a sweep follows after so many pauses. It finds pops that took effect long after their call. */
+    /**
+     * Without any cause, a sweep follows after so many pauses. It finds pops that took effect long after their call.
+     */
     private static final int QUIET_PAUSES = 60;
 
     private final InternalRows rows;
@@ -181,15 +183,19 @@ public final class PendingPops {
     /** The members that may still end their pops. Those of other regions always may: they go on during a cut. */
     private static Set<Long> presentIn(ClusterView view) {
         Set<Long> hashes = new TreeSet<>();
-        view.agreement().filter(agreed -> agreed.numberOf(view.self()).isPresent()).ifPresent(agreed -> agreed.nodes().stream()
-                .filter(each -> view.member(each).filter(Member::isLive).isPresent()
-                        || !agreed.regionOf(each).equals(agreed.regionOf(view.self())))
-                .forEach(each -> hashes.add(hashOf(each))));
+        view.agreement()
+                .filter(agreed -> agreed.numberOf(view.self()).isPresent())
+                .ifPresent(agreed -> agreed.nodes().stream()
+                        .filter(each -> view.member(each).filter(Member::isLive).isPresent()
+                                || !agreed.regionOf(each).equals(agreed.regionOf(view.self())))
+                        .forEach(each -> hashes.add(hashOf(each))));
         return hashes;
     }
 
     private static long hashOf(NodeId member) {
-        return Hashing.murmur3_128().hashString(member.name(), StandardCharsets.UTF_8).asLong();
+        return Hashing.murmur3_128()
+                .hashString(member.name(), StandardCharsets.UTF_8)
+                .asLong();
     }
 
     private final class Sweep {
@@ -220,7 +226,8 @@ public final class PendingPops {
                 return !open.containsKey(pop.token());
             }
             return !present.contains(taker)
-                    && againUnless(absent.computeIfAbsent(pop.token(), token -> absences.getOrDefault(token, 0) + 1) >= SWEEPS);
+                    && againUnless(absent.computeIfAbsent(pop.token(), token -> absences.getOrDefault(token, 0) + 1)
+                            >= SWEEPS);
         }
 
         /** The pop that came last is undone first, so that a list gets its order back. */

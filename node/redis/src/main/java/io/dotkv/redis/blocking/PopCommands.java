@@ -34,7 +34,11 @@ public final class PopCommands {
     private final @Nullable PendingPops pending;
     private final @Nullable UnconfirmedPops unconfirmed;
 
-    private PopCommands(CommandTable table, WaitingLines lines, @Nullable PendingPops pending, @Nullable UnconfirmedPops unconfirmed) {
+    private PopCommands(
+            CommandTable table,
+            WaitingLines lines,
+            @Nullable PendingPops pending,
+            @Nullable UnconfirmedPops unconfirmed) {
         this.unconfirmed = unconfirmed;
         this.pending = pending;
         this.table = table;
@@ -42,7 +46,11 @@ public final class PopCommands {
     }
 
     /** @param unconfirmed null if a reply counts as arrived when it has left the node */
-    public static void addTo(Sessions sessions, WaitingLines lines, @Nullable PendingPops pending, @Nullable UnconfirmedPops unconfirmed) {
+    public static void addTo(
+            Sessions sessions,
+            WaitingLines lines,
+            @Nullable PendingPops pending,
+            @Nullable UnconfirmedPops unconfirmed) {
         PopCommands pops = new PopCommands(sessions.commands(), lines, pending, unconfirmed);
         pops.addBoth("lmove", 5, TWO, MovePop::of);
         pops.addBoth("rpoplpush", 3, TWO, words -> MovePop.of(words, End.RIGHT, End.LEFT));

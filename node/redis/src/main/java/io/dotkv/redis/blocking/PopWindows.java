@@ -12,8 +12,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Bounds how many blocking pops of a node make their first attempt on one key at a time. The size of a job is unknown
- * before its pop, and hundreds of large ones would not commit within their deadlines. The other pops wait here in order,
- * before their deadlines begin.
+ * before its pop, and hundreds of large ones would not commit within their deadlines. The other pops wait here in
+ * order, before their deadlines begin.
  *
  * <p>Any thread.
  */

@@ -1,8 +1,8 @@
 package io.dotkv.redis.blocking;
 
-import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Reply;
+import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.redis.database.KeyProgram;
@@ -73,14 +73,13 @@ final class Waiter {
 
     /** @param timeoutNanos 0 for none */
     CompletionStage<Reply> start(long timeoutNanos) {
-        last = (pop instanceof EndPop ? offerInWindow() : offerFromFirst())
-                .thenCompose(reply -> {
-                    if (!(reply instanceof Reply.Nil) || session.isClosed()) {
-                        return deliver(reply);
-                    }
-                    block(timeoutNanos);
-                    return CompletableFuture.completedFuture(null);
-                });
+        last = (pop instanceof EndPop ? offerInWindow() : offerFromFirst()).thenCompose(reply -> {
+            if (!(reply instanceof Reply.Nil) || session.isClosed()) {
+                return deliver(reply);
+            }
+            block(timeoutNanos);
+            return CompletableFuture.completedFuture(null);
+        });
         return answer;
     }
 
@@ -199,8 +198,7 @@ final class Waiter {
             return CompletableFuture.completedFuture(null);
         }
         stopWaiting();
-        CompletionStage<Void> delivered =
-                delivery.send(reply, undo).thenRun(() -> answer.complete(Session.NO_REPLY));
+        CompletionStage<Void> delivered = delivery.send(reply, undo).thenRun(() -> answer.complete(Session.NO_REPLY));
         if (session.isClosed() || !(delivery.isPending() || delivery.isClaimed())) {
             return delivered;
         } else if (delivery.isClaimed()) {
@@ -210,15 +208,18 @@ final class Waiter {
     }
 
     private CompletionStage<Reply> run(Scope scope, KeyProgram program) {
-        return session.databases().get(database).run(session.caller(), scope, keyspace -> {
-            keyspace.stepsOf(name);
-            return program.run(keyspace);
-        }).thenApply(reply -> {
-            if (reply instanceof Reply.Failed) {
-                delivery.abandon();
-            }
-            return reply;
-        });
+        return session.databases()
+                .get(database)
+                .run(session.caller(), scope, keyspace -> {
+                    keyspace.stepsOf(name);
+                    return program.run(keyspace);
+                })
+                .thenApply(reply -> {
+                    if (reply instanceof Reply.Failed) {
+                        delivery.abandon();
+                    }
+                    return reply;
+                });
     }
 
     private void answer(Reply reply) {

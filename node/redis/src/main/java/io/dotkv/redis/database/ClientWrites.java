@@ -1,8 +1,5 @@
 package io.dotkv.redis.database;
 
-import java.util.Collections;
-import org.jspecify.annotations.Nullable;
-import io.dotkv.replication.api.StagedWrites;
 import io.dotkv.commands.Executed;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
@@ -12,10 +9,13 @@ import io.dotkv.replication.api.CommitCommands;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.RunCommands;
+import io.dotkv.replication.api.StagedWrites;
 import io.dotkv.storage.api.Partitioning;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The writes of one client in a cluster with regions, for {@code WAIT}. Only the newest event of each partition and

@@ -1,6 +1,5 @@
 package io.dotkv.redis.database;
 
-import io.dotkv.replication.api.ProgramTicket;
 import com.google.common.collect.Lists;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
@@ -12,6 +11,7 @@ import io.dotkv.kernel.Key;
 import io.dotkv.replication.api.CommitCommands;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.ProgramEpochs;
+import io.dotkv.replication.api.ProgramTicket;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.api.StagedWrites;

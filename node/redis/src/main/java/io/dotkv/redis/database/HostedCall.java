@@ -1,27 +1,28 @@
 package io.dotkv.redis.database;
 
-import java.util.function.Supplier;
-import io.dotkv.replication.api.CommitCommands;
-import io.dotkv.commands.Reply;
-import java.util.SortedMap;
-import io.dotkv.replication.api.Result;
-import io.dotkv.replication.api.ProgramTicket;
 import com.google.common.collect.Iterables;
 import io.dotkv.bus.Topic;
-import io.dotkv.replication.api.StrictOperation;
-import io.dotkv.storage.api.ReceiptReplies;
-import io.dotkv.replication.api.Operation;
-import io.dotkv.kernel.Bytes;
-import io.dotkv.replication.api.Failure;
-import io.dotkv.storage.api.CallReceipt;
-import org.jspecify.annotations.Nullable;
-import io.dotkv.kernel.DotSet;
 import io.dotkv.commands.Command;
-import java.util.concurrent.CompletionStage;
-import java.util.List;
-import java.util.ArrayList;
-import io.dotkv.replication.api.RunCommands;
+import io.dotkv.commands.Reply;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.replication.api.CommitCommands;
+import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.ProgramTicket;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.RunCommands;
+import io.dotkv.replication.api.StrictOperation;
+import io.dotkv.storage.api.CallReceipt;
+import io.dotkv.storage.api.ReceiptReplies;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
 /**
  * A program with a ticket, at the node to which it was forwarded. If its sender finds no receipt, it runs the program
  * again. So the program takes effect in one of two ways: in a single commit that carries its receipt, or after the

@@ -1,8 +1,5 @@
 package io.dotkv.redis.database;
 
-import io.dotkv.replication.api.ProgramTicket;
-import io.dotkv.replication.api.StagedWrites;
-import io.dotkv.replication.api.Result;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Executed;
@@ -21,6 +18,9 @@ import io.dotkv.redis.program.RunFacts;
 import io.dotkv.redis.program.RunTerms;
 import io.dotkv.replication.api.Access;
 import io.dotkv.replication.api.ProgramEpochs;
+import io.dotkv.replication.api.ProgramTicket;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.StagedWrites;
 import java.util.ArrayDeque;
 import java.util.IdentityHashMap;
 import java.util.Iterator;

@@ -1,21 +1,21 @@
 package io.dotkv.redis.database;
 
-import io.dotkv.commands.Reply;
-import java.util.SortedMap;
-import io.dotkv.kernel.encoding.MalformedException;
-import io.dotkv.kernel.encoding.ByteWriter;
 import io.dotkv.bus.Topic;
-import java.util.TreeMap;
-import io.dotkv.storage.api.ReceiptReplies;
-import io.dotkv.kernel.encoding.ByteReader;
+import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
-import io.dotkv.storage.api.CallReceipt;
-import io.dotkv.kernel.encoding.Encoding;
 import io.dotkv.kernel.DotSet;
-import java.util.List;
-import java.util.ArrayList;
-import java.nio.charset.StandardCharsets;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.encoding.ByteReader;
+import io.dotkv.kernel.encoding.ByteWriter;
+import io.dotkv.kernel.encoding.Encoding;
+import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.storage.api.CallReceipt;
+import io.dotkv.storage.api.ReceiptReplies;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * What the receipt of a forwarded program tells the node of its client.

@@ -1,14 +1,15 @@
 package io.dotkv.redis.database;
 
-import java.util.Objects;
 import io.dotkv.commands.Reply;
-import java.util.SortedMap;
-import io.dotkv.replication.api.ProgramTicket;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.replication.api.ProgramTicket;
 import io.dotkv.replication.api.StagedWrites;
 import java.util.ArrayList;
 import java.util.List;
-import io.dotkv.kernel.PartitionId;
+import java.util.Objects;
+import java.util.SortedMap;
+
 /** The {@linkplain HostedCall forwarded programs} whose replies come from one {@link LatchedRun}. Any thread. */
 final class RunReceipts {
 

@@ -1,11 +1,11 @@
 package io.dotkv.redis.forward;
 
-import io.dotkv.replication.api.ProgramTicket;
 import io.dotkv.bus.Bus;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.database.DatabaseSettings;
 import io.dotkv.redis.database.Databases;
 import io.dotkv.redis.session.ClientProgram;
+import io.dotkv.replication.api.ProgramTicket;
 import io.dotkv.security.Voucher;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +18,11 @@ import org.jspecify.annotations.Nullable;
  * @param ticket null if the program leaves no receipt
  */
 public record ForwardedProgram(
-        ClientProgram program, Terms terms, Client client, List<Bytes> scripts, @Nullable ProgramTicket ticket) {
+        ClientProgram program,
+        Terms terms,
+        Client client,
+        List<Bytes> scripts,
+        @Nullable ProgramTicket ticket) {
 
     public ForwardedProgram(ClientProgram program, Terms terms, Client client, List<Bytes> scripts) {
         this(program, terms, client, scripts, null);

@@ -1,8 +1,5 @@
 package io.dotkv.redis.forward;
 
-import java.util.concurrent.CompletionStage;
-import io.dotkv.bus.Bus;
-import io.dotkv.bus.Topic;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.redis.forward.ProgramOutcome.NotBegun;
@@ -13,8 +10,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,5 @@
 package io.dotkv.redis.forward;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import io.dotkv.bus.Topic;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.ports.Scheduler;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * A program that the home runs for a client of another node. This class sends the program's outcome and messages back

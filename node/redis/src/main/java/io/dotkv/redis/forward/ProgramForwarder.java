@@ -1,7 +1,5 @@
 package io.dotkv.redis.forward;
 
-import io.dotkv.replication.api.IssuedTicket;
-import io.dotkv.replication.api.Consistency;
 import io.dotkv.bus.Bus;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
@@ -13,6 +11,8 @@ import io.dotkv.redis.forward.ProgramOutcome.NotBegun;
 import io.dotkv.redis.session.ClientProgram;
 import io.dotkv.redis.session.ProgramRoute;
 import io.dotkv.redis.session.Session;
+import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.api.IssuedTicket;
 import io.dotkv.security.Voucher;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -137,7 +137,8 @@ public final class ProgramForwarder implements ProgramRoute {
                         .whenComplete((_, _) -> ticket.end());
             }
             return ended.thenCompose(outcome -> switch (outcome) {
-                case ProgramOutcome.Done _ when !scope.writes() && isInDoubt(outcome, program.program(), home) ->
+                case ProgramOutcome.Done _
+                when !scope.writes() && isInDoubt(outcome, program.program(), home) ->
                     again(program, home, NotBegun.UNABLE, attempt);
                 case ProgramOutcome.Done done -> CompletableFuture.completedFuture(take(done));
                 case ProgramOutcome.Lost _ when scope.writes() -> CompletableFuture.completedFuture(lostAt(home));
@@ -150,7 +151,11 @@ public final class ProgramForwarder implements ProgramRoute {
         private @Nullable IssuedTicket ticketFor(ClientProgram program) {
             Consistency level = forwarder.databases.settings().level();
             return scope.writes()
-                    ? forwarder.ports.home().ticketFor(level, program.database(), scope.keys()).orElse(null)
+                    ? forwarder
+                            .ports
+                            .home()
+                            .ticketFor(level, program.database(), scope.keys())
+                            .orElse(null)
                     : null;
         }
 

@@ -1,14 +1,12 @@
 package io.dotkv.redis.forward;
 
-import io.dotkv.replication.api.ProgramTicket;
-import java.util.function.Consumer;
-import io.dotkv.redis.database.HostedCall;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.kernel.trace.TraceContext;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.database.Databases;
+import io.dotkv.redis.database.HostedCall;
 import io.dotkv.redis.forward.ProgramOutcome.NotBegun;
 import io.dotkv.redis.forward.ProgramStreams.Receiver;
 import io.dotkv.redis.forward.ProgramStreams.Sender;
@@ -18,6 +16,7 @@ import io.dotkv.redis.session.Session;
 import io.dotkv.redis.session.Sessions;
 import io.dotkv.redis.transaction.TransactionCommands;
 import io.dotkv.replication.api.Principal;
+import io.dotkv.replication.api.ProgramTicket;
 import io.dotkv.replication.api.RequestContext;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,6 +24,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -145,8 +145,8 @@ public final class ProgramHost {
         @Override
         public void broken() {
             isBroken = true;
-            scheduler.execute(() -> List.copyOf(hostedPrograms.sequencedValues())
-                    .forEach(HostedProgram::broken));
+            scheduler.execute(
+                    () -> List.copyOf(hostedPrograms.sequencedValues()).forEach(HostedProgram::broken));
         }
 
         private void begin(ToHome.Run run) {
@@ -177,7 +177,9 @@ public final class ProgramHost {
                         session.caller().isGivenBack()
                                 ? NotBegun.UNABLE
                                 : new ProgramOutcome.Done(
-                                        reply, session.caller().footprint(), ports.scripts().compiledFor(session)));
+                                        reply,
+                                        session.caller().footprint(),
+                                        ports.scripts().compiledFor(session)));
                 leave(bytes);
             });
         }
@@ -206,7 +208,9 @@ public final class ProgramHost {
             if (ticket != null) {
                 session.caller()
                         .hostedCall(new HostedCall(
-                                ticket, hostedProgram::waive, () -> ports.scripts().compiledFor(session)));
+                                ticket,
+                                hostedProgram::waive,
+                                () -> ports.scripts().compiledFor(session)));
             }
             return session;
         }

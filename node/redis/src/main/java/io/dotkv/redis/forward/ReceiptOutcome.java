@@ -1,18 +1,18 @@
 package io.dotkv.redis.forward;
 
 import io.dotkv.commands.Reply;
-import io.dotkv.kernel.encoding.MalformedException;
-import io.dotkv.replication.api.IssuedTicket;
-import io.dotkv.redis.database.Requester;
-import io.dotkv.redis.database.Footprint;
 import io.dotkv.kernel.Bytes;
-import io.dotkv.redis.session.ClientProgram;
+import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.redis.database.Footprint;
+import io.dotkv.redis.database.ProgramReceipt;
+import io.dotkv.redis.database.Requester;
 import io.dotkv.redis.database.Scope;
-import java.util.concurrent.CompletionStage;
+import io.dotkv.redis.session.ClientProgram;
+import io.dotkv.redis.session.Session;
+import io.dotkv.replication.api.IssuedTicket;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import io.dotkv.redis.session.Session;
-import io.dotkv.redis.database.ProgramReceipt;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Learns from its receipt what has become of a forwarded program.
@@ -24,8 +24,8 @@ record ReceiptOutcome(Session session, SentProgram sent, Scope scope, ProgramOut
     /** The stage completes on the session's scheduler. */
     CompletionStage<ProgramOutcome> find(IssuedTicket ticket) {
         return session.caller()
-                .onScheduler(ticket.findReceipt(session.databases().deadlineNanos())
-                        .toCompletableFuture())
+                .onScheduler(
+                        ticket.findReceipt(session.databases().deadlineNanos()).toCompletableFuture())
                 .thenCompose(receipt -> switch (receipt.fate()) {
                     case ANSWERED -> answered(receipt.replies());
                     case CANCELLED ->
@@ -53,7 +53,9 @@ record ReceiptOutcome(Session session, SentProgram sent, Scope scope, ProgramOut
                 .map(key -> new Requester.Place(program.database(), key))
                 .toList();
         return new ProgramOutcome.Done(
-                program.isPipeline() ? Reply.array(receipt.replies()) : receipt.replies().getFirst(),
+                program.isPipeline()
+                        ? Reply.array(receipt.replies())
+                        : receipt.replies().getFirst(),
                 new Footprint(0, fed, receipt.writes(), 1),
                 receipt.compiled());
     }

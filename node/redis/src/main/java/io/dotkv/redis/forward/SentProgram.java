@@ -1,15 +1,15 @@
 package io.dotkv.redis.forward;
 
 import io.dotkv.bus.Bus;
-import org.jspecify.annotations.Nullable;
 import io.dotkv.bus.Topic;
-import java.util.concurrent.CompletionStage;
+import io.dotkv.redis.database.ProgramReceipt;
+import io.dotkv.redis.session.EndedCall;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
-import io.dotkv.redis.session.EndedCall;
 import java.util.concurrent.CompletableFuture;
-import io.dotkv.redis.database.ProgramReceipt;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One attempt of a forwarded program, at the node of its client. It puts the program's messages on this node's

@@ -1,10 +1,10 @@
 package io.dotkv.redis.keys;
 
-import io.dotkv.redis.blocking.PendingPops;
 import io.dotkv.bus.PeerBookmarks;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
 import io.dotkv.redis.Request;
+import io.dotkv.redis.blocking.PendingPops;
 import io.dotkv.redis.blocking.PopCommands;
 import io.dotkv.redis.blocking.UnconfirmedPops;
 import io.dotkv.redis.blocking.WaitingLines;

@@ -1,6 +1,5 @@
 package io.dotkv.redis.pubsub;
 
-import io.dotkv.redis.database.HostedCall;
 import io.dotkv.bus.Bus;
 import io.dotkv.bus.Topic;
 import io.dotkv.commands.Argument;
@@ -11,6 +10,7 @@ import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.database.Errors;
+import io.dotkv.redis.database.HostedCall;
 import io.dotkv.redis.database.Keyspace;
 import io.dotkv.redis.database.MessageRelay;
 import io.dotkv.redis.session.CommandSpec;

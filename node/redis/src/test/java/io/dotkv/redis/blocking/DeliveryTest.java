@@ -1,10 +1,9 @@
 package io.dotkv.redis.blocking;
 
-import org.junit.jupiter.api.BeforeEach;
-import io.dotkv.commands.verbs.PendingPop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.commands.verbs.Claim;
+import io.dotkv.commands.verbs.PendingPop;
 import io.dotkv.redis.SessionClient;
 import io.dotkv.redis.SimulatedRedis;
 import java.time.Duration;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -169,7 +169,8 @@ class DeliveryTest {
         @Test
         void manyWorkersOnABacklogTakeEachJobOnceAndReadNoJobsOfOthers() {
             IntStream.range(0, 100).forEach(job -> other.call("RPUSH q " + job));
-            List<SessionClient> workers = IntStream.range(0, 100).mapToObj(_ -> redis.client(0, 2)).toList();
+            List<SessionClient> workers =
+                    IntStream.range(0, 100).mapToObj(_ -> redis.client(0, 2)).toList();
             var before = redis.cost();
             int operations = redis.operations(0);
             workers.forEach(each -> each.send("BRPOP q 0"));

@@ -1,18 +1,19 @@
 package io.dotkv.redis.forward;
 
-import org.junit.jupiter.api.Test;
-import io.dotkv.redis.SessionClient;
-import java.util.stream.Stream;
-import java.time.Duration;
-import org.junit.jupiter.params.provider.CsvSource;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.dotkv.kernel.Bytes;
-import org.junit.jupiter.api.AfterEach;
 import io.dotkv.redis.FaultyStreams;
 import io.dotkv.redis.Request;
-import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
+import io.dotkv.redis.SessionClient;
 import io.dotkv.redis.SimulatedRedis;
-import static org.assertj.core.api.Assertions.assertThat;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Node a is the home, and the line from the client's node b breaks. */
 class ProgramReceiptsTest {
@@ -71,7 +72,8 @@ class ProgramReceiptsTest {
     void eachMessageIsPublishedOnce(String command, boolean haveMessagesArrived) {
         SessionClient subscriber = redis.client(2, 0);
         subscriber.expect("SUBSCRIBE news > [subscribe, news, 1]");
-        lines.hold(each -> each instanceof FromHome.Ended || (!haveMessagesArrived && each instanceof FromHome.Relayed));
+        lines.hold(
+                each -> each instanceof FromHome.Ended || (!haveMessagesArrived && each instanceof FromHome.Relayed));
 
         assertThat(execAndBreak(command, "PUBLISH news a", "PUBLISH news b")).endsWith(", 1, 1]");
 
@@ -102,17 +104,21 @@ class ProgramReceiptsTest {
                 .containsExactlyInAnyOrder("1", "2", "3", "4", "5", "6", "7", "8");
         redis.pass(Duration.ofSeconds(3));
         client.expect("GET {q}n > 8");
-        assertThat(redis.commits()).as("two of the first client, one undone, two reruns, two alone").isEqualTo(7);
+        assertThat(redis.commits())
+                .as("two of the first client, one undone, two reruns, two alone")
+                .isEqualTo(7);
     }
 
     @Test
     void aProgramWithSeveralCommitsRunsAgainUntilItsTicketIsWaived() {
-        assertThat(execLosing(FromHome.Waive.class, "INCR n", "DBSIZE", "INCR n")).isEqualTo("[1, 1, 2]");
+        assertThat(execLosing(FromHome.Waive.class, "INCR n", "DBSIZE", "INCR n"))
+                .isEqualTo("[1, 1, 2]");
     }
 
     @Test
     void aProgramWithSeveralCommitsIsUnknownAfterwards() {
-        assertThat(execLosing(FromHome.Ended.class, "INCR n", "DBSIZE", "INCR n")).startsWith("-UNKNOWN");
+        assertThat(execLosing(FromHome.Ended.class, "INCR n", "DBSIZE", "INCR n"))
+                .startsWith("-UNKNOWN");
 
         client.expect("GET n > 2");
     }
@@ -181,7 +187,9 @@ class ProgramReceiptsTest {
 
     private static void sendTogether(SessionClient from, String... lines) {
         for (String line : lines) {
-            from.session().submit(new Request(Stream.of(line.split(" ")).map(Bytes::utf8).toList()));
+            from.session()
+                    .submit(new Request(
+                            Stream.of(line.split(" ")).map(Bytes::utf8).toList()));
         }
         from.session().dispatch();
     }

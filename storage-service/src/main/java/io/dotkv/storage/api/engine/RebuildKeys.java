@@ -12,8 +12,8 @@ public class RebuildKeys {
     public static final int ENGINE_PARTS = 2;
 
     /**
-     * The first so many kinds of the storage as a whole have records that shards write with nearly each batch. Each shard
-     * uses its own {@linkplain #kindOfShard kind}, so that an engine can let the shards write side by side.
+     * The first so many kinds of the storage as a whole have records that shards write with nearly each batch. Each
+     * shard uses its own {@linkplain #kindOfShard kind}, so that an engine can let the shards write side by side.
      */
     public static final int SHARD_KINDS = 8;
 
@@ -103,16 +103,16 @@ public class RebuildKeys {
     }
 
     public static int kindOfShard(int shard) {
-return Byte.toUnsignedInt(FIRST_OF_STORAGE) + shard % SHARD_KINDS;
-}
+        return Byte.toUnsignedInt(FIRST_OF_STORAGE) + shard % SHARD_KINDS;
+    }
 
-/** The first shard whose own kind has this prefix; -1 for any other prefix. */
-public static int shardOf(int prefix) {
-int shard = prefix - (0xffff00 | kindOfShard(0));
-return shard >= 0 && shard < SHARD_KINDS ? shard : -1;
-}
+    /** The first shard whose own kind has this prefix; -1 for any other prefix. */
+    public static int shardOf(int prefix) {
+        int shard = prefix - (0xffff00 | kindOfShard(0));
+        return shard >= 0 && shard < SHARD_KINDS ? shard : -1;
+    }
 
-/** Whether a key is that of a row. */
+    /** Whether a key is that of a row. */
     public static boolean isOfRow(byte[] key) {
         return key.length >= HEADER && key[HEADER - 1] == ROW;
     }

@@ -1,6 +1,5 @@
 package io.dotkv.storage.collection.calls;
 
-import io.dotkv.storage.collection.EarlyExpiries;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.KeyRequest;
@@ -22,6 +21,7 @@ import io.dotkv.storage.assigned.RowFetches;
 import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.cache.Caches;
 import io.dotkv.storage.collection.CommandRunner;
+import io.dotkv.storage.collection.EarlyExpiries;
 import io.dotkv.storage.commit.BatchPorts;
 import io.dotkv.storage.commit.HomeBatches;
 import io.dotkv.storage.hold.Holders;
@@ -173,7 +173,11 @@ public final class CommandCalls {
                 state, request, request.requests().getFirst().key())) {
             case StorageState.NotTaken(Refusal refusal) -> CompletableFuture.completedFuture(Outcome.refused(refusal));
             case StorageState.Found found -> {
-                CommandTask task = new CommandTask(found, request, shared, hasRoom.getAsBoolean() && shared.batches().havePeersRoom(found));
+                CommandTask task = new CommandTask(
+                        found,
+                        request,
+                        shared,
+                        hasRoom.getAsBoolean() && shared.batches().havePeersRoom(found));
                 if (readers.fetches().areInUse()) {
                     readers.fetches().submit(task, needsOf(request), state::partitionOf, task::submit);
                 } else {
@@ -311,22 +315,18 @@ public final class CommandCalls {
             if (row == null) {
                 return NOT_IN_MEMORY;
             }
-            long nowMillis = CommandSteps.instantOf(request, found.shard().clock().wallMillis(), 0);
+            long nowMillis =
+                    CommandSteps.instantOf(request, found.shard().clock().wallMillis(), 0);
             return row.leaves().size() > CommandRunner.SMALL_LEAVES
                             || LargeCollections.hasHead(row)
-|| (request.mode().isBatched() && EarlyExpiries.areIn(row, nowMillis, () -> CommandSteps.reachedMillis(found)))
+                            || (request.mode().isBatched()
+                                    && EarlyExpiries.areIn(row, nowMillis, () -> CommandSteps.reachedMillis(found)))
                             || found.replica().knowsNothing()
                             || found.replica().retries().wasRetried(key)
                             || holders.blocker(holds, key, Holders.Access.QUICK_READ) != null
                             || holders.version(holds, Holders.Access.QUICK_READ) != version
                     ? null
-                    : found.replica()
-                            .commands()
-                            .read(
-                                    command,
-                                    row,
-                                    id,
-                                    nowMillis);
+                    : found.replica().commands().read(command, row, id, nowMillis);
         } catch (DamagedRowException | EngineException e) {
             return null;
         }

@@ -1,13 +1,12 @@
 package io.dotkv.storage.collection.calls;
 
-import io.dotkv.commands.verbs.Verbs;
-import io.dotkv.storage.collection.EarlyExpiries;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.LatchRequest;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.key.ObjectVerbs;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
@@ -19,6 +18,7 @@ import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.cache.Caches;
 import io.dotkv.storage.collection.CommandRunner;
+import io.dotkv.storage.collection.EarlyExpiries;
 import io.dotkv.storage.commit.TentativeBatch;
 import io.dotkv.storage.hold.Blocker;
 import io.dotkv.storage.hold.Holders;
@@ -115,7 +115,10 @@ final class CommandSteps {
 
     /** A wall time that the other possible homes of a replica's partition have reached. */
     static long reachedMillis(StorageState.Found found) {
-        return found.replica().maintenance().peers().reachedMillis(found.shard().clock().monotonicNanos());
+        return found.replica()
+                .maintenance()
+                .peers()
+                .reachedMillis(found.shard().clock().monotonicNanos());
     }
 
     /**
@@ -210,7 +213,9 @@ final class CommandSteps {
         Key key = command.key();
         blocker = request.mode().mayBeRetry() && open.hasAttemptOf(id.toString())
                 ? open.program()
-                : shared.programs().holders().enter(holds, accessOf(command), request.holder(), open.program(), nowNanos);
+                : shared.programs()
+                        .holders()
+                        .enter(holds, accessOf(command), request.holder(), open.program(), nowNanos);
         if (blocker != null) {
             return null;
         } else if (writes(command) && !open.mayWriteAt(replica)) {

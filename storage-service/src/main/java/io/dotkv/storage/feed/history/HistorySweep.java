@@ -60,8 +60,8 @@ public final class HistorySweep {
 
         Dot next(Actor own);
 
-/** False while a write of the row may still be undone. */
-boolean mayRewrite(Key key);
+        /** False while a write of the row may still be undone. */
+        boolean mayRewrite(Key key);
 
         /** Replaces the leaves of a row, with the next dot. */
         void rewrite(Actor own, Key key, Row row, List<Leaf> leaves);
@@ -149,9 +149,9 @@ boolean mayRewrite(Key key);
                 Key key = EngineKeys.keyOf(records.key());
                 Dot dot = HistoryRecord.dotOf(key);
                 if (deletable.contains(dot) && !rows.mayRewrite(key)) {
-return spent;
-}
-deletedUpTo = key.bytes();
+                    return spent;
+                }
+                deletedUpTo = key.bytes();
                 if (deletable.contains(dot)) {
                     Row row = PartitionStore.decode(key, records.value());
                     rows.rewrite(own, key, row, List.of());

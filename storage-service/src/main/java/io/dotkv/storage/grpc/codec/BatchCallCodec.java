@@ -38,7 +38,7 @@ public final class BatchCallCodec {
                 request.setUndo(UndoBatches.newBuilder().addAllBatches(Lists.transform(it.ids(), BatchCodec::encode)));
             case BatchCall.Open it -> request.setOpen(RecoveryCodec.encode(it));
             case BatchCall.NoteFull it -> request.setNoteFull(it.partition().number());
-case BatchCall.ListHeld _ -> request.setListHeld(ListHeldBatches.getDefaultInstance());
+            case BatchCall.ListHeld _ -> request.setListHeld(ListHeldBatches.getDefaultInstance());
             case BatchCall.CommitProgram it ->
                 request.setPlacement(it.placement()).setSealProgram(encode(it));
             case BatchCall.FindReceipt it ->
@@ -83,8 +83,11 @@ case BatchCall.ListHeld _ -> request.setListHeld(ListHeldBatches.getDefaultInsta
                         response::setUndone);
             case OPEN ->
                 new ReceivedCall<>(RecoveryCodec.decode(request.getOpen(), deadlineNanos), response::setOpened);
-            case NOTE_FULL -> new ReceivedCall<>(new BatchCall.NoteFull(StorageRequestCodec.partition(request.getNoteFull()), deadlineNanos), response::setNoted);
-case LIST_HELD ->
+            case NOTE_FULL ->
+                new ReceivedCall<>(
+                        new BatchCall.NoteFull(StorageRequestCodec.partition(request.getNoteFull()), deadlineNanos),
+                        response::setNoted);
+            case LIST_HELD ->
                 new ReceivedCall<>(
                         new BatchCall.ListHeld(deadlineNanos),
                         held -> response.setHeld(
@@ -112,7 +115,7 @@ case LIST_HELD ->
             when response.hasAccepted() -> it.answeredWith(RecoveryCodec.decode(response.getAccepted()));
             case BatchCall.Undo it when response.hasUndone() -> it.answeredWith(response.getUndone());
             case BatchCall.NoteFull it when response.hasNoted() -> it.answeredWith(response.getNoted());
-case BatchCall.Open it when response.hasOpened() -> it.answeredWith(response.getOpened());
+            case BatchCall.Open it when response.hasOpened() -> it.answeredWith(response.getOpened());
             case BatchCall.ListHeld it
             when response.hasHeld() ->
                 it.answeredWith(AlgebraCodec.decodeAll(response.getHeld().getBatchesList(), BatchCodec::decode));

@@ -52,7 +52,9 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
     private final PendingCalls pending;
     private final Queue<PendingCall> unsent = new ConcurrentLinkedQueue<>();
     private final AtomicLong unsentBytes = new AtomicLong();
-    /** One queued call about batches that does not count in {@link #unsentBytes}. A batch can exceed the bound alone. */
+    /**
+     * One queued call about batches that does not count in {@link #unsentBytes}. A batch can exceed the bound alone.
+     */
     private final AtomicReference<@Nullable PendingCall> uncounted = new AtomicReference<>();
 
     private final Queue<Long> givenUp = new ConcurrentLinkedQueue<>();

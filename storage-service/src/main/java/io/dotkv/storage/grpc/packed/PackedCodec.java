@@ -85,8 +85,12 @@ public final class PackedCodec {
                 case READ, LOCAL_READ, READ | STALE, LOCAL_READ | STALE ->
                     new PackedCall.OfRead(
                             new Requests.Read(
-                                    placement, new Key(body.readBytes()), deadlineNanos, Row.EMPTY,
-                                    (kind & ~STALE) == LOCAL_READ, (kind & STALE) != 0),
+                                    placement,
+                                    new Key(body.readBytes()),
+                                    deadlineNanos,
+                                    Row.EMPTY,
+                                    (kind & ~STALE) == LOCAL_READ,
+                                    (kind & STALE) != 0),
                             HeldValues.read(body));
                 case APPLY, RANKED_APPLY, APPLY | WITH_EPOCH, RANKED_APPLY | WITH_EPOCH -> {
                     String requestId = requestId(body);

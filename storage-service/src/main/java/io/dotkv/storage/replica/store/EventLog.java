@@ -143,10 +143,12 @@ public final class EventLog {
     /** Drops the records of these events with the next batch. */
     public void prune(DotSet confirmed) {
         Dot kept = firstKept.get();
-DotSet news = recorded(confirmed);
-if (kept != null) {
-news = news.minus(DotSet.upTo(kept.actor(), clock.highest(kept.actor())).minus(DotSet.upTo(kept.actor(), kept.counter())).with(kept));
-}
+        DotSet news = recorded(confirmed);
+        if (kept != null) {
+            news = news.minus(DotSet.upTo(kept.actor(), clock.highest(kept.actor()))
+                    .minus(DotSet.upTo(kept.actor(), kept.counter()))
+                    .with(kept));
+        }
         if (!news.isEmpty()) {
             leaving = leaving.union(news);
             pruned = pruned.union(news);

@@ -1,6 +1,5 @@
 package io.dotkv.storage.replica.write;
 
-import io.dotkv.storage.hold.Holders;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.AttemptFacts;
 import io.dotkv.kernel.Bytes;
@@ -16,6 +15,7 @@ import io.dotkv.storage.api.WriteId;
 import io.dotkv.storage.api.engine.Cursor;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.feed.history.HistorySweep;
+import io.dotkv.storage.hold.Holders;
 import io.dotkv.storage.hold.Holds;
 import io.dotkv.storage.replica.pull.FullAnswers;
 import io.dotkv.storage.replica.pull.PullTaker;
@@ -116,11 +116,11 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
     }
 
     @Override
-public boolean mayRewrite(Key key) {
-return Holders.mayRewrite(holds, key);
-}
+    public boolean mayRewrite(Key key) {
+        return Holders.mayRewrite(holds, key);
+    }
 
-public Staging staging() {
+    public Staging staging() {
         return staging;
     }
 

@@ -1,9 +1,5 @@
 package io.dotkv.storage.grpc.packed;
 
-import io.dotkv.storage.grpc.codec.StorageRequestCodec;
-import io.dotkv.storage.api.ScanRange;
-import java.util.Set;
-import io.dotkv.storage.api.ScanMode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -28,6 +24,9 @@ import io.dotkv.proto.storage.v1.Packed;
 import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.HomeEpoch;
 import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.ScanMode;
+import io.dotkv.storage.api.ScanRange;
+import io.dotkv.storage.grpc.codec.StorageRequestCodec;
 import io.dotkv.storage.grpc.codec.TimeLimits;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
@@ -36,6 +35,7 @@ import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -30,7 +30,10 @@ final class Routing implements Engine.Changes {
 
     /** The lane of the keys with this {@linkplain RebuildKeys#prefixOf prefix}. */
     static int laneOfPrefix(int prefix, int count) {
-        return count == 1 ? 0 : (RebuildKeys.isOfPartition(prefix) ? prefix >>> Byte.SIZE : Math.max(0, RebuildKeys.shardOf(prefix))) % count;
+        return count == 1
+                ? 0
+                : (RebuildKeys.isOfPartition(prefix) ? prefix >>> Byte.SIZE : Math.max(0, RebuildKeys.shardOf(prefix)))
+                        % count;
     }
 
     /** The lane of all keys in a range, or {@link #SEVERAL}. */

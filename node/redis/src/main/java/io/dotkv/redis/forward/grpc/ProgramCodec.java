@@ -1,8 +1,5 @@
 package io.dotkv.redis.forward.grpc;
 
-import io.dotkv.replication.api.ProgramTicket;
-import io.dotkv.storage.grpc.codec.BatchCodec;
-import io.dotkv.proto.program.v1.PlacedTicket;
 import io.dotkv.bus.Topic;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.DotSet;
@@ -12,6 +9,7 @@ import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.proto.bus.v1.Publication;
 import io.dotkv.proto.program.v1.MessageKind;
 import io.dotkv.proto.program.v1.PartitionWrites;
+import io.dotkv.proto.program.v1.PlacedTicket;
 import io.dotkv.proto.program.v1.Program;
 import io.dotkv.proto.program.v1.ProgramResult;
 import io.dotkv.proto.program.v1.RefusalReason;
@@ -30,7 +28,9 @@ import io.dotkv.redis.forward.ProgramOutcome.NotBegun;
 import io.dotkv.redis.forward.ToHome;
 import io.dotkv.redis.session.ClientProgram;
 import io.dotkv.redis.session.EndedCall;
+import io.dotkv.replication.api.ProgramTicket;
 import io.dotkv.security.Voucher;
+import io.dotkv.storage.grpc.codec.BatchCodec;
 import io.dotkv.wire.AlgebraCodec;
 import io.dotkv.wire.ReplyCodec;
 import java.util.LinkedHashMap;
