@@ -112,7 +112,11 @@ class FenceTest {
             @Override
             public Storage client(NodeId caller, NodeId node, Storage real) {
                 Storage tampered = tampered(node.name(), misinformed(slowed(node.name(), real)));
+                boolean isToN1 = node.name().equals("n1") && !caller.equals(node);
                 return new TamperedStorage(tampered)
+                        .on(
+                                BatchCall.Accept.class,
+                                call -> hasN1StoodStill && isToN1 ? BatchFaults.lost() : tampered.call(call))
                         .on(
                                 HomeCall.Poll.class,
                                 call -> caller.name().equals("n1")
