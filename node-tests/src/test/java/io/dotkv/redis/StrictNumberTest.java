@@ -27,6 +27,10 @@ class StrictNumberTest {
             client.call("PEXPIRE", "b", 3_000);
             assertThat(Stream.generate(listener::read).limit(4).toList().toString())
                     .contains("@15__:move_to, a", "@1__:move_from, a", "@1__:expired, b");
+            client.call("SET", "c", 3);
+            assertThat(client.text("MOVE", "c", 2)).isEqualTo("1");
+            assertThat(Stream.generate(listener::read).limit(2).toList().toString())
+                    .contains("@2__:move_to, c", "@1__:move_from, c");
             client.call("SELECT", 15);
             assertThat(client.text("KEYS", "*")).isEqualTo("[a]");
             assertThat(client.text("MSETNX", "a", 1, "b", 2)).startsWith("-CROSSSLOT");

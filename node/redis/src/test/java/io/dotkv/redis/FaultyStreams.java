@@ -1,6 +1,8 @@
 package io.dotkv.redis;
 
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DatabaseKeys;
+import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.redis.forward.FromHome;
 import io.dotkv.redis.forward.ProgramStreams;
@@ -116,6 +118,16 @@ public final class FaultyStreams implements ProgramStreams, CommandHome {
     @Override
     public Optional<NodeId> current(Consistency level) {
         return next == null ? home.current(level) : Optional.of(next);
+    }
+
+    @Override
+    public boolean shareRegion(int first, int second) {
+        return true;
+    }
+
+    @Override
+    public boolean existsForStored(Consistency level, int database, List<Key> keys) {
+        return exists(level, database, keys.stream().map(DatabaseKeys::nameOf).toList());
     }
 
     @Override

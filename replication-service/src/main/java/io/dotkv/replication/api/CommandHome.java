@@ -1,6 +1,7 @@
 package io.dotkv.replication.api;
 
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import java.util.BitSet;
 import java.util.List;
@@ -29,6 +30,12 @@ public interface CommandHome {
      * Without keys, the answer is whether that holds for all keys.
      */
     boolean exists(Consistency level, int database, List<Bytes> keys);
+
+    /** Works like {@link #exists}, for stored keys of any databases that have the same region as this one. */
+    boolean existsForStored(Consistency level, int database, List<Key> keys);
+
+    /** Whether the commands of two databases run in the same region, and neither is changing its region. */
+    boolean shareRegion(int first, int second);
 
     /** The member that should run a script or transaction with these keys. Empty if none is better than this one. */
     Optional<NodeId> hostOf(Consistency level, int database, List<Bytes> keys);

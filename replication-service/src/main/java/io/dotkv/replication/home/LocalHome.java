@@ -119,10 +119,19 @@ public final class LocalHome implements CommandHome, HomeReports {
 
     @Override
     public boolean exists(Consistency level, int database, List<Bytes> keys) {
+        return existsForStored(level, database, stored(database, keys));
+    }
+
+    @Override
+    public boolean shareRegion(int first, int second) {
+        return router.shareRegion(first, second);
+    }
+
+    @Override
+    public boolean existsForStored(Consistency level, int database, List<Key> keys) {
         Topology far = router.farTopologyOf(database);
         Topology under = far == null ? topology.get() : far;
-        return under != null
-                && !under.sharedOrder(stored(database, keys), level).isEmpty();
+        return under != null && !under.sharedOrder(keys, level).isEmpty();
     }
 
     /** In another region without a home, any node saves a program its long round trips. */

@@ -105,6 +105,19 @@ public final class DatabaseRouter {
                 : state.settings().value().region(database).handover() == null;
     }
 
+    /** Whether two databases are open in the same region, so that one program can use both. */
+    public boolean shareRegion(int first, int second) {
+        Topology current = regional;
+        return current == null || shareRegion(current, first, second);
+    }
+
+    private static boolean shareRegion(Topology topology, int first, int second) {
+        String region = topology.agreement().settings().region(first).region();
+        return isOpen(topology, first)
+                && isOpen(topology, second)
+                && region.equals(topology.agreement().settings().region(second).region());
+    }
+
     boolean isIdle(int database) {
         return running.get(database) == 0
                 && (endedNanos.get(database) == 0
@@ -121,11 +134,13 @@ public final class DatabaseRouter {
             return runIn(begunIn, operation);
         }
         int database = databaseOf(operation);
+        // A program in two databases begins with one latch in each.
+        int second = DatabaseKeys.databaseOf(operation.requests().getLast().key());
+        if (program != null && second != database) {
+            return beginInBoth(database, second, operation, program);
+        }
         running.incrementAndGet(database);
-        Runnable leave = () -> {
-            endedNanos.set(database, ports.clock().monotonicNanos());
-            running.decrementAndGet(database);
-        };
+        Runnable leave = () -> leave(database);
         Topology current = Objects.requireNonNull(regional);
         if (!isOpen(current, database) && !(program == null && operation.isFollowUp())) {
             running.decrementAndGet(database);
@@ -138,6 +153,26 @@ public final class DatabaseRouter {
         CompletionStage<Result<List<Result<Executed>>>> result = runIn(region, operation);
         var _ = result.whenComplete((_, _) -> leave.run());
         return result;
+    }
+
+    private void leave(int database) {
+        endedNanos.set(database, ports.clock().monotonicNanos());
+        running.decrementAndGet(database);
+    }
+
+    private CompletionStage<Result<List<Result<Executed>>>> beginInBoth(
+            int first, int second, RunCommands operation, ProgramEpochs program) {
+        List<Integer> both = List.of(first, second);
+        both.forEach(running::incrementAndGet);
+        Topology current = Objects.requireNonNull(regional);
+        String region = current.agreement().settings().region(first).region();
+        if (shareRegion(current, first, second) && program.region().begin(region, () -> both.forEach(this::leave))) {
+            return runIn(region, operation);
+        }
+        both.forEach(running::decrementAndGet);
+        return Result.refused(new Failure(
+                Failure.Reason.TOO_FEW_REPLICAS,
+                "The command was not done: database " + first + " or " + second + " is changing its region."));
     }
 
     private CompletionStage<Result<List<Result<Executed>>>> runIn(String region, RunCommands operation) {

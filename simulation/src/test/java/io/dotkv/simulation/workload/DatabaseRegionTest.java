@@ -118,6 +118,27 @@ class DatabaseRegionTest {
     }
 
     @Test
+    void keysMoveBetweenDatabasesWhileTheirRegionsChange() {
+        start("eu=1,us=1", "eu");
+        c.await(new DatabaseAdmin(c.node("us1").machine().endpoint().services().members()).setRegion(3, "eu"));
+        c.pass(10 * SECOND);
+        run("us1", "SET k v");
+
+        for (String region : List.of("us", "eu")) {
+            begin(region);
+            for (String node : List.of("eu1", "us1", "eu1", "us1")) {
+                assertThat(run(node, "MOVE k 3").words()).containsExactly("1");
+                assertThat(run(node, "SELECT 3;MOVE k 2").words()).endsWith("1");
+            }
+            awaitRegion(region);
+        }
+
+        assertThat(run("us1", "MOVE k 3").words()).containsExactly("1");
+        assertThat(run("eu1", "SELECT 3;GET k").words()).endsWith("v");
+        handOver("us");
+    }
+
+    @Test
     void theNewRegionHasTheWritesThatItHadMissed() {
         FaultHooks holding = new FaultHooks() {
             @Override

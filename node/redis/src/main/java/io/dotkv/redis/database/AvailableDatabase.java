@@ -8,7 +8,6 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.replication.api.Access;
 import io.dotkv.replication.api.RunCommands;
-import io.dotkv.storage.api.strict.KeySpace;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -132,9 +131,9 @@ final class AvailableDatabase implements Database {
     private ProgramPath pathOf(Scope scope) {
         return new ProgramPath(
                 scope,
-                databases.hasHome(number, List.of())
+                databases.hasHome(number, scope, List.of())
                         ? ProgramPath.Reach.ONE_FOR_ALL
-                        : !scope.keys().isEmpty() && databases.hasHome(number, scope.keys())
+                        : !scope.keys().isEmpty() && databases.hasHome(number, scope, scope.keys())
                                 ? ProgramPath.Reach.ONE_FOR_NAMED
                                 : ProgramPath.Reach.SEVERAL);
     }
@@ -168,7 +167,7 @@ final class AvailableDatabase implements Database {
             deadlocks.gaveWay(databases.clock().monotonicNanos());
             ProgramPath next = path.hasHome() ? pathOf(path.scope()) : path;
             SortedMap<Bytes, Bytes> more = new TreeMap<>(groups);
-            run.keys().forEach(key -> more.putIfAbsent(KeySpace.groupOf(key.bytes()), key.bytes()));
+            run.keys().forEach(key -> more.putIfAbsent(Scope.groupOf(key.bytes()), key.bytes()));
             return pauseIf(isBetweenHomes, caller)
                     .thenCompose(_ -> runLatched(
                             caller,

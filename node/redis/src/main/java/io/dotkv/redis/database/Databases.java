@@ -149,6 +149,21 @@ public final class Databases {
         return known != null && known.exists(settings.level(), database, keys);
     }
 
+    /** Whether these keys of a program have one home now; without keys, whether all that it could use have. */
+    boolean hasHome(int database, Scope scope, List<Bytes> keys) {
+        if (scope.form() != Scope.Form.TWO_DATABASES) {
+            return hasHome(database, keys);
+        }
+        CommandHome known = home;
+        int first = DatabaseKeys.databaseOf(scope.keys().getFirst());
+        return known != null && known.existsForStored(settings.level(), first, Lists.transform(keys, Key::new));
+    }
+
+    boolean shareRegion(int first, int second) {
+        CommandHome known = home;
+        return known != null && known.shareRegion(first, second);
+    }
+
     /** Sets who is told the database and the keys of each writing program that this node has run as a unit. */
     public void onProgram(BiConsumer<Integer, Iterable<Bytes>> listener) {
         programs = listener;
@@ -156,7 +171,7 @@ public final class Databases {
 
     /** @param used the keys of the program's commands, which its scope need not name */
     void ran(int database, Scope scope, List<Key> used) {
-        if (scope.writes() && !scope.isSeparable()) {
+        if (scope.writes() && !scope.isSeparable() && scope.form() != Scope.Form.TWO_DATABASES) {
             programs.accept(database, Iterables.concat(scope.keys(), Lists.transform(used, Key::bytes)));
         }
     }

@@ -7,6 +7,7 @@ import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.LatchRequest;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.ports.Scheduler;
@@ -365,8 +366,8 @@ final class LatchedRun {
                     sender.databases()
                             .executed(
                                     authors.getOrDefault(command, caller),
-                                    sender.database(),
-                                    command,
+                                    databaseOf(command.key()),
+                                    withName(command),
                                     confirmed,
                                     origin);
                     yield null;
@@ -378,16 +379,27 @@ final class LatchedRun {
         }
     }
 
+    /** A run of database 0 adds no prefix, so it also serves the stored keys of a {@link KeyPair}. */
+    private int databaseOf(Key key) {
+        return sender.database() == 0 ? DatabaseKeys.databaseOf(key) : sender.database();
+    }
+
+    private static Command withName(Command command) {
+        return DatabaseKeys.databaseOf(command.key()) == 0
+                ? command
+                : new Command(command.verb(), new Key(DatabaseKeys.nameOf(command.key())), command.arguments());
+    }
+
     private final class Facts implements RunFacts {
 
         @Override
         public boolean mayWrite(Key key) {
-            return caller.has(Access.Role.WRITE, sender.database(), key.bytes());
+            return caller.has(Access.Role.WRITE, databaseOf(key), DatabaseKeys.nameOf(key));
         }
 
         @Override
         public boolean mayPlanRemoval(Key key) {
-            return caller.has(Access.Role.READ_WRITE, sender.database(), key.bytes());
+            return caller.has(Access.Role.READ_WRITE, databaseOf(key), DatabaseKeys.nameOf(key));
         }
 
         @Override
@@ -399,7 +411,7 @@ final class LatchedRun {
                             Stream.of(path.scope().keys().getFirst()),
                             commands.stream().map(command -> command.key().bytes()))
                     .toList();
-            return sender.databases().hasHome(sender.database(), keys);
+            return sender.databases().hasHome(sender.database(), path.scope(), keys);
         }
 
         @Override

@@ -1,6 +1,7 @@
 package io.dotkv.redis.database;
 
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.storage.api.strict.KeySpace;
 import java.util.List;
 import java.util.SortedMap;
@@ -25,13 +26,15 @@ public record Scope(
     public enum Form {
         COMMAND,
         TRANSACTION,
-        SCRIPT
+        SCRIPT,
+        /** A command on two databases. It names keys in their {@linkplain DatabaseKeys stored} form. */
+        TWO_DATABASES
     }
 
     /** Leaves out invalid key names, since no key with such a name exists that would have to be isolated. */
     public Scope {
         for (Bytes name : keys) {
-            if (!KeyNames.isValid(name)) {
+            if (!KeyNames.isValid(name) && form != Form.TWO_DATABASES) {
                 keys = keys.stream().filter(KeyNames::isValid).toList();
                 break;
             }
@@ -60,7 +63,12 @@ public record Scope(
     /** One key of each group, by the group's name. */
     public SortedMap<Bytes, Bytes> groups() {
         SortedMap<Bytes, Bytes> groups = new TreeMap<>();
-        keys.forEach(key -> groups.putIfAbsent(KeySpace.groupOf(key), key));
+        keys.forEach(key -> groups.putIfAbsent(groupOf(key), key));
         return groups;
+    }
+
+    /** The group of a name or a stored key. Equal tags of two databases are different groups. */
+    static Bytes groupOf(Bytes key) {
+        return DatabaseKeys.stored(DatabaseKeys.databaseOf(key), KeySpace.groupOf(DatabaseKeys.nameOf(key)));
     }
 }

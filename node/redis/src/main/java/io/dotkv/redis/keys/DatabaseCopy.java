@@ -6,6 +6,7 @@ import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Key;
 import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.database.KeyNames;
+import io.dotkv.redis.database.KeyPair;
 import io.dotkv.redis.database.KeyProgram;
 import io.dotkv.redis.database.Keyspace;
 import io.dotkv.redis.database.Requester;
@@ -16,10 +17,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One {@code COPY} or {@code MOVE} between two databases. It runs as two nested programs, one in each database. The
+ * One {@code COPY} or {@code MOVE} between two databases. It is one program if its keys {@linkplain
+ * KeyPair#canShareProgram can share one}. Otherwise it runs as two nested programs, one in each database. The
  * outer program is always in an available database, where it latches its key. If both databases are available, the
  * outer program is in the one with the lower number, so two moves never wait for each other in a cycle.
  *
@@ -27,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * run may have written the target already. The next run replaces that copy, or deletes it if the source is gone.
  * Meanwhile the outer program's latch on the target keeps other clients from seeing the copy.
  *
- * <p>The copy is durable before the source is deleted, so a fault can leave both keys, but cannot lose both.
+ * <p>The source is never deleted before the copy is durable, so a fault cannot lose both keys.
  */
 final class DatabaseCopy {
     private static final Reply DONE = Reply.of(1);
@@ -59,26 +62,52 @@ final class DatabaseCopy {
 
     CompletionStage<Reply> run() {
         Requester caller = session.caller();
-        boolean isSourceOuter = !caller.isStrict(source.database)
-                && (caller.isStrict(target.database) || source.database < target.database);
+        KeyPair pair = new KeyPair(
+                session.databases(),
+                caller,
+                new Requester.Place(source.database, source.key.bytes()),
+                new Requester.Place(target.database, target.key.bytes()));
         return caller.require(
                         mode == Mode.MOVE ? Access.Role.READ_WRITE : Access.Role.READ,
                         source.database,
                         List.of(KeyNames.nameOf(source.key)))
                 .thenCompose(_ ->
                         caller.require(Access.Role.READ_WRITE, target.database, List.of(KeyNames.nameOf(target.key))))
-                .thenCompose(_ -> isSourceOuter
-                        ? in(source, from -> in(target, to -> copy(from, to)).thenCompose(reply -> finish(reply, from)))
-                        : in(
-                                target,
-                                to -> in(source, from -> copy(from, to).thenCompose(reply -> finish(reply, from)))))
-                .thenApply(reply -> hasWritten ? Errors.partly(reply) : reply);
+                .thenCompose(_ -> pair.canShareProgram() ? runAsOne(pair) : runNested());
+    }
+
+    /** If a database begins to change its region just before the program, nested programs wait for that. */
+    private CompletionStage<Reply> runAsOne(KeyPair pair) {
+        return pair.run(this::attempt)
+                .thenCompose(reply -> Reply.hasCause(reply, Reply.Cause.NOT_APPLIED) && !pair.canShareProgram()
+                        ? runNested()
+                        : CompletableFuture.completedFuture(reply));
+    }
+
+    /** One run of a program in both databases. It runs again only if it has left nothing. */
+    private CompletionStage<Reply> attempt(Keyspace from, Keyspace to) {
+        from.stepsOf(name());
+        return copy(from, to, to::barrier).thenCompose(reply -> finish(reply, from));
+    }
+
+    private String name() {
+        return mode == Mode.MOVE ? "move" : "copy";
+    }
+
+    private CompletionStage<Reply> runNested() {
+        Requester caller = session.caller();
+        boolean isSourceOuter = !caller.isStrict(source.database)
+                && (caller.isStrict(target.database) || source.database < target.database);
+        CompletionStage<Reply> ended = isSourceOuter
+                ? in(source, from -> in(target, to -> copy(from, to)).thenCompose(reply -> finish(reply, from)))
+                : in(target, to -> in(source, from -> copy(from, to).thenCompose(reply -> finish(reply, from))));
+        return ended.thenApply(reply -> hasWritten ? Errors.partly(reply) : reply);
     }
 
     private CompletionStage<Reply> in(Location location, KeyProgram program) {
         Scope scope = new Scope(List.of(location.key.bytes()), false, mode == Mode.MOVE || location.equals(target));
         return session.databases().get(location.database).run(session.caller(), scope, keyspace -> {
-            keyspace.stepsOf(mode == Mode.MOVE ? "move" : "copy");
+            keyspace.stepsOf(name());
             return program.run(keyspace);
         });
     }
@@ -89,6 +118,11 @@ final class DatabaseCopy {
             return CompletableFuture.completedFuture(
                     Reply.Failed.unknown("The key was copied, and a fault has then ended the command."));
         }
+        return copy(from, to, () -> to.commitSoFar().thenRun(() -> isCopyDurable = !to.isTentative()));
+    }
+
+    /** @param secure makes sure that no later change survives a fault without the copy */
+    private CompletionStage<Reply> copy(Keyspace from, Keyspace to, Supplier<CompletionStage<Void>> secure) {
         boolean holdsOwnCopy = hasWritten && from.isTentative();
         return describe(source, from)
                 .thenCompose(original -> describe(target, to).thenCompose(present -> {
@@ -109,8 +143,7 @@ final class DatabaseCopy {
                                         : CopyCommands.copyAll(original, from, target.key, to)
                                                 .thenAccept(_ -> {});
                             })
-                            .thenCompose(_ -> to.commitSoFar())
-                            .thenRun(() -> isCopyDurable = !to.isTentative())
+                            .thenCompose(_ -> secure.get())
                             .thenApply(_ -> DONE);
                 }));
     }

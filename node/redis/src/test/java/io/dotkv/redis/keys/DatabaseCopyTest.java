@@ -58,6 +58,24 @@ class DatabaseCopyTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, 2, k", "2, 0, {t}k", "3, 2, {t}k"})
+    void aMoveIsOneCommitThatCanRunAgainAndWakesWaiters(int from, int to, String key) {
+        SessionClient mover = redis.client(0, from);
+        SessionClient target = redis.client(0, to);
+        mover.expect("RPUSH " + key + " a > 1");
+        redis.undoCommitAfter(0);
+        target.block("BLPOP " + key + " 0");
+        int before = redis.commits();
+
+        mover.expect("MOVE " + key + " " + to + " > 1");
+
+        assertThat(redis.commits()).as("the undone one and its repetition").isEqualTo(before + 2);
+        assertThat(target.hasReply()).isTrue();
+        assertThat(target.read()).isEqualTo("[" + key + ", a]");
+        mover.expect("EXISTS " + key + " > 0");
+    }
+
     @Test
     void movesInOppositeDirectionsDoNotWaitForEachOther() {
         SessionClient up = redis.client(0, 2);
