@@ -24,6 +24,9 @@ public final class OrderClients implements CheckedClients {
 
     private static final long BUSY_NANOS = 300 * ClientPorts.MILLI;
     private static final int BUSY_CLIENTS = 9;
+/** One client of each node stays busy for so long after a fault, while a home that is cut off has its lease. */
+private static final long LEASE_NANOS = 600 * ClientPorts.MILLI;
+
     private static final long TAKEOVER_NANOS = 2_000 * ClientPorts.MILLI;
 
     private final ClientPorts ports;
@@ -67,6 +70,7 @@ public final class OrderClients implements CheckedClients {
             for (int client = 0; client < BUSY_CLIENTS; client++) {
                 work(nodes.get(client % nodes.size()), 5, () -> ports.nowNanos() < endNanos);
             }
+ports.client().in(BUSY_NANOS, () -> nodes.forEach(node -> work(node, 40, () -> ports.nowNanos() < endNanos + LEASE_NANOS)));
             if (ports.random().nextInt(2) == 0) {
                 ports.client().in(BUSY_NANOS + TAKEOVER_NANOS, () -> history.turnToNewKeys(ports.random()));
             }
