@@ -1,5 +1,6 @@
 package io.dotkv.replication;
 
+import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.commands.Command;
@@ -46,7 +47,8 @@ class RequestCostTest {
             new RequestContext(Principal.ANONYMOUS, () -> "client", "rpc", "rpc", TraceContext.NONE);
 
     private final CountingNodes nodes = new CountingNodes();
-    private IntUnaryOperator nodeOf = request -> request;
+    private final ProgramEpochs epochs = new ProgramEpochs();
+private IntUnaryOperator nodeOf = request -> request;
 
     RequestCostTest() {
         // No replica is suspected of lagging any more.
@@ -79,28 +81,31 @@ class RequestCostTest {
                 new Cost(1, 6, 3_750, 2.7, 33_000));
     }
 
-    @Test
+    /** Each node stores the record of the batch, and then the row and its event. */
+@Test
     void aSetAtTheHomeHasNoNameAndWaitsForOneSync() {
         nodeOf = _ -> 0;
-        assertCost("SET at the home", number -> sets(number, 1, 0, null), new Cost(0, 6, 3_400, 2.1, 19_500));
+        assertCost("SET at the home", number -> sets(number, 1, 0, null), new Cost(0, 9, 6_700, 2.1, 39_000));
         assertThat(syncsInARow(List.of(sets(0, 1, 0, null)))).isEqualTo(1);
     }
 
-    /** The reply does not wait for the report, and concurrent writes share one. */
+    
     @Test
-    void aSetAtAnotherNodeMakesOneCallToTheHomeAndReportsItsMajority() {
+    void aSetAtAnotherNodeMakesOneCallToTheHome() {
         nodeOf = request -> 1 + request % 2;
-        assertCost("SET at another node", number -> sets(number, 1, 0, null), new Cost(3, 9, 3_600, 3.1, 22_000));
+        assertCost("SET at another node", number -> sets(number, 1, 0, null), new Cost(0, 9, 6_800, 3.1, 40_000));
     }
 
     @Test
-    void tenWritesOfAPipelineOrTransactionWaitForTwoSyncsInARow() {
-        assertThat(syncsInARow(List.of(sets(10, 10, 0, null)))).isEqualTo(2);
-        assertThat(syncsInARow(List.of(sets(20, 10, 7, null)))).isEqualTo(2);
+    void tenWritesOfAPipelineOrTransactionWaitForOneSync() {
+run(List.of(sets(0, 1, 0, null)));
+assertThat(syncsInARow(List.of(sets(10, 10, 0, null)))).isEqualTo(1);
+assertThat(syncsInARow(List.of(sets(20, 10, 7, null)))).isEqualTo(1);
     }
 
     @Test
-    void theWritesOfAScriptWaitForNoSyncAndItsCommitForTwo() {
+    void theWritesOfAScriptWaitForNoSyncAndItsCommitForTwoWrites() {
+run(List.of(sets(0, 1, 0, null)));
         StagedWrites staged = new StagedWrites(false);
 
         assertThat(syncsInARow(IntStream.range(0, 10)
@@ -109,11 +114,27 @@ class RequestCostTest {
                 .isZero();
         assertThat(staged.all()).hasSize(10);
         assertThat(syncsInARow(
-                        List.of(new CommitCommands(staged, Consistency.QUORUM, 7, deadline(), new ProgramEpochs()))))
+                        List.of(new CommitCommands(staged, Consistency.QUORUM, 7, deadline(), epochs))))
                 .isEqualTo(2);
     }
 
     @Test
+void fiftyClientsOnOneListShareTheirCallsToTheReplicas() {
+run(List.of(sets(0, 1, 0, null)));
+Cost before = nodes.cost();
+List<CompletableFuture<?>> pushes = new ArrayList<>();
+for (int number = 0; number < 500; number++) {
+var _ = nodes.time().runUntil(() -> pushes.stream().filter(push -> !push.isDone()).count() < 50, SECOND);
+RunCommands push = new RunCommands(List.of(Command.of(Verbs.LPUSH, Key.of("list"), VALUE)), Consistency.QUORUM, new CommandId(1, number), 0, false, deadline());
+pushes.add(nodes.api(0).execute(CLIENT, push).thenApply(result -> result.orElseThrow().getFirst().orElseThrow()).toCompletableFuture());
+}
+nodes.time().runFor(SECOND / 10);
+
+assertThat(pushes).allSatisfy(push -> assertThat(push).isCompleted());
+assertThat(nodes.cost().since(before, pushes.size()).calls()).isLessThanOrEqualTo(0.15);
+}
+
+@Test
     void theHomeRunsAllCommands() {
         StagedWrites staged = new StagedWrites(false);
         run(List.of(sets(0, KEYS, 7, staged)));
@@ -145,7 +166,7 @@ class RequestCostTest {
                 .mapToObj(number -> Command.of(Verbs.named("set"), key(number), VALUE))
                 .toList();
         return new RunCommands(
-                commands, Consistency.QUORUM, new CommandId(from, 0), holder, 0, staged, false, deadline());
+                commands, Consistency.QUORUM, new CommandId(from, 0), holder, 0, staged, false, false, deadline(), staged == null ? null : epochs);
     }
 
     private Operation<?> put(int number) {

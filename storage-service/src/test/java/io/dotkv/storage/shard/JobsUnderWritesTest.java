@@ -168,9 +168,8 @@ class JobsUnderWritesTest {
         assertThat(row(busy, HistoryWatermark.key(busy.partition())).leaves()).isNotEmpty();
     }
 
-    /** Shows a limit: both jobs skip a replica with an open program, and nothing holds new programs back for them. */
     @Test
-    void retirementAndTheSweepOfHistoryWaitForAsLongAsProgramsOverlap() {
+void retirementAndTheSweepOfHistoryGoOnWhileProgramsOverlap() {
         Program open = beginProgram(0);
         overfillTheHistory();
         apply(busy, put(CART, EARLY), NAME);
@@ -181,10 +180,7 @@ class JobsUnderWritesTest {
             open = next;
             time.runFor(Duration.ofMillis(100).toNanos());
         }
-        assertThat(busy.reading().clock().floorOf(RESTARTED.node())).isLessThan(SUCCESSOR.boot());
-        assertThat(row(busy, HistoryWatermark.key(busy.partition())).leaves()).isEmpty();
-        commit(open);
-        writeSteadily(Duration.ofSeconds(3));
+        
         assertThat(busy.reading().clock().floorOf(RESTARTED.node())).isEqualTo(SUCCESSOR.boot());
         assertThat(row(busy, HistoryWatermark.key(busy.partition())).leaves()).isNotEmpty();
     }

@@ -149,9 +149,10 @@ class BadSectorTest {
         }
     }
 
-    @Test
-    void anUnreadableBlockOfOlderRecordsCostsNoneOfTheNewest() throws IOException, RocksDBException {
-        assertThat(recordsAfterARebuild(RECORDS)).isEqualTo(RECORDS);
+    /** The block may have held terms or batches too, so the storage must not keep its votes. */
+@Test
+void anUnreadableBlockOfOlderRecordsCostsOnlyTheIdOfTheStorage() throws IOException, RocksDBException {
+        assertThat(recordsAfterARebuild(RECORDS)).isEqualTo(RECORDS.subList(1, RECORDS.size()));
     }
 
     @Test

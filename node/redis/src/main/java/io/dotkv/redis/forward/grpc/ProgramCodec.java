@@ -1,5 +1,6 @@
 package io.dotkv.redis.forward.grpc;
 
+import io.dotkv.storage.api.CallTicket;
 import io.dotkv.bus.Topic;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.DotSet;
@@ -30,7 +31,7 @@ import io.dotkv.redis.session.ClientProgram;
 import io.dotkv.redis.session.EndedCall;
 import io.dotkv.replication.api.ProgramTicket;
 import io.dotkv.security.Voucher;
-import io.dotkv.storage.grpc.codec.BatchCodec;
+import io.dotkv.proto.storage.v1.Ticket;
 import io.dotkv.wire.AlgebraCodec;
 import io.dotkv.wire.ReplyCodec;
 import java.util.LinkedHashMap;
@@ -109,7 +110,7 @@ final class ProgramCodec {
         ProgramTicket ticket = run.program().ticket();
         if (ticket != null) {
             message.getTicketBuilder()
-                    .setCall(BatchCodec.encode(ticket.call()))
+                    .setCall(Ticket.newBuilder().setSender(ticket.call().sender()).setNumber(ticket.call().number()).setFloor(ticket.call().floor()).setVersion(ticket.call().version()))
                     .setRegion(ticket.region())
                     .setPartition(ticket.partition().number());
         }
@@ -148,8 +149,11 @@ final class ProgramCodec {
         if (ticket.getPartition() < 0) {
             throw new MalformedException("the partition of a ticket is out of range");
         }
-        return new ProgramTicket(
-                BatchCodec.decode(ticket.getCall()), ticket.getRegion(), new PartitionId(ticket.getPartition()));
+        Ticket call = ticket.getCall();
+if (call.getNumber() <= 0 || call.getFloor() < 0 || call.getVersion() < 0) {
+throw new MalformedException("a number of a ticket is out of range");
+}
+return new ProgramTicket(new CallTicket(call.getSender(), call.getNumber(), call.getFloor(), call.getVersion()), ticket.getRegion(), new PartitionId(ticket.getPartition()));
     }
 
     private static Request decodeRequest(Words words) throws MalformedException {
