@@ -1,6 +1,5 @@
 package io.dotkv.replication;
 
-import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.commands.Command;
@@ -21,6 +20,7 @@ import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.api.StagedWrites;
 import io.dotkv.replication.api.StrictOperation;
 import io.dotkv.storage.api.strict.Transaction;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -48,7 +48,7 @@ class RequestCostTest {
 
     private final CountingNodes nodes = new CountingNodes();
     private final ProgramEpochs epochs = new ProgramEpochs();
-private IntUnaryOperator nodeOf = request -> request;
+    private IntUnaryOperator nodeOf = request -> request;
 
     RequestCostTest() {
         // No replica is suspected of lagging any more.
@@ -82,14 +82,13 @@ private IntUnaryOperator nodeOf = request -> request;
     }
 
     /** Each node stores the record of the batch, and then the row and its event. */
-@Test
+    @Test
     void aSetAtTheHomeHasNoNameAndWaitsForOneSync() {
         nodeOf = _ -> 0;
         assertCost("SET at the home", number -> sets(number, 1, 0, null), new Cost(0, 9, 6_700, 2.1, 39_000));
         assertThat(syncsInARow(List.of(sets(0, 1, 0, null)))).isEqualTo(1);
     }
 
-    
     @Test
     void aSetAtAnotherNodeMakesOneCallToTheHome() {
         nodeOf = request -> 1 + request % 2;
@@ -98,14 +97,14 @@ private IntUnaryOperator nodeOf = request -> request;
 
     @Test
     void tenWritesOfAPipelineOrTransactionWaitForOneSync() {
-run(List.of(sets(0, 1, 0, null)));
-assertThat(syncsInARow(List.of(sets(10, 10, 0, null)))).isEqualTo(1);
-assertThat(syncsInARow(List.of(sets(20, 10, 7, null)))).isEqualTo(1);
+        run(List.of(sets(0, 1, 0, null)));
+        assertThat(syncsInARow(List.of(sets(10, 10, 0, null)))).isEqualTo(1);
+        assertThat(syncsInARow(List.of(sets(20, 10, 7, null)))).isEqualTo(1);
     }
 
     @Test
     void theWritesOfAScriptWaitForNoSyncAndItsCommitForTwoWrites() {
-run(List.of(sets(0, 1, 0, null)));
+        run(List.of(sets(0, 1, 0, null)));
         StagedWrites staged = new StagedWrites(false);
 
         assertThat(syncsInARow(IntStream.range(0, 10)
@@ -113,28 +112,38 @@ run(List.of(sets(0, 1, 0, null)));
                         .toList()))
                 .isZero();
         assertThat(staged.all()).hasSize(10);
-        assertThat(syncsInARow(
-                        List.of(new CommitCommands(staged, Consistency.QUORUM, 7, deadline(), epochs))))
+        assertThat(syncsInARow(List.of(new CommitCommands(staged, Consistency.QUORUM, 7, deadline(), epochs))))
                 .isEqualTo(2);
     }
 
     @Test
-void fiftyClientsOnOneListShareTheirCallsToTheReplicas() {
-run(List.of(sets(0, 1, 0, null)));
-Cost before = nodes.cost();
-List<CompletableFuture<?>> pushes = new ArrayList<>();
-for (int number = 0; number < 500; number++) {
-var _ = nodes.time().runUntil(() -> pushes.stream().filter(push -> !push.isDone()).count() < 50, SECOND);
-RunCommands push = new RunCommands(List.of(Command.of(Verbs.LPUSH, Key.of("list"), VALUE)), Consistency.QUORUM, new CommandId(1, number), 0, false, deadline());
-pushes.add(nodes.api(0).execute(CLIENT, push).thenApply(result -> result.orElseThrow().getFirst().orElseThrow()).toCompletableFuture());
-}
-nodes.time().runFor(SECOND / 10);
+    void fiftyClientsOnOneListShareTheirCallsToTheReplicas() {
+        run(List.of(sets(0, 1, 0, null)));
+        Cost before = nodes.cost();
+        List<CompletableFuture<?>> pushes = new ArrayList<>();
+        for (int number = 0; number < 500; number++) {
+            var _ = nodes.time()
+                    .runUntil(
+                            () -> pushes.stream().filter(push -> !push.isDone()).count() < 50, SECOND);
+            RunCommands push = new RunCommands(
+                    List.of(Command.of(Verbs.LPUSH, Key.of("list"), VALUE)),
+                    Consistency.QUORUM,
+                    new CommandId(1, number),
+                    0,
+                    false,
+                    deadline());
+            pushes.add(nodes.api(0)
+                    .execute(CLIENT, push)
+                    .thenApply(result -> result.orElseThrow().getFirst().orElseThrow())
+                    .toCompletableFuture());
+        }
+        nodes.time().runFor(SECOND / 10);
 
-assertThat(pushes).allSatisfy(push -> assertThat(push).isCompleted());
-assertThat(nodes.cost().since(before, pushes.size()).calls()).isLessThanOrEqualTo(0.15);
-}
+        assertThat(pushes).allSatisfy(push -> assertThat(push).isCompleted());
+        assertThat(nodes.cost().since(before, pushes.size()).calls()).isLessThanOrEqualTo(0.15);
+    }
 
-@Test
+    @Test
     void theHomeRunsAllCommands() {
         StagedWrites staged = new StagedWrites(false);
         run(List.of(sets(0, KEYS, 7, staged)));
@@ -166,7 +175,16 @@ assertThat(nodes.cost().since(before, pushes.size()).calls()).isLessThanOrEqualT
                 .mapToObj(number -> Command.of(Verbs.named("set"), key(number), VALUE))
                 .toList();
         return new RunCommands(
-                commands, Consistency.QUORUM, new CommandId(from, 0), holder, 0, staged, false, false, deadline(), staged == null ? null : epochs);
+                commands,
+                Consistency.QUORUM,
+                new CommandId(from, 0),
+                holder,
+                0,
+                staged,
+                false,
+                false,
+                deadline(),
+                staged == null ? null : epochs);
     }
 
     private Operation<?> put(int number) {

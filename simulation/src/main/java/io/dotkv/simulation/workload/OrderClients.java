@@ -24,8 +24,8 @@ public final class OrderClients implements CheckedClients {
 
     private static final long BUSY_NANOS = 300 * ClientPorts.MILLI;
     private static final int BUSY_CLIENTS = 9;
-/** One client of each node stays busy for so long after a fault, while a home that is cut off has its lease. */
-private static final long LEASE_NANOS = 600 * ClientPorts.MILLI;
+    /** One client of each node stays busy for so long after a fault, while a home that is cut off has its lease. */
+    private static final long LEASE_NANOS = 600 * ClientPorts.MILLI;
 
     private static final long TAKEOVER_NANOS = 2_000 * ClientPorts.MILLI;
 
@@ -70,7 +70,11 @@ private static final long LEASE_NANOS = 600 * ClientPorts.MILLI;
             for (int client = 0; client < BUSY_CLIENTS; client++) {
                 work(nodes.get(client % nodes.size()), 5, () -> ports.nowNanos() < endNanos);
             }
-ports.client().in(BUSY_NANOS, () -> nodes.forEach(node -> work(node, 40, () -> ports.nowNanos() < endNanos + LEASE_NANOS)));
+            ports.client()
+                    .in(
+                            BUSY_NANOS,
+                            () -> nodes.forEach(
+                                    node -> work(node, 40, () -> ports.nowNanos() < endNanos + LEASE_NANOS)));
             if (ports.random().nextInt(2) == 0) {
                 ports.client().in(BUSY_NANOS + TAKEOVER_NANOS, () -> history.turnToNewKeys(ports.random()));
             }

@@ -45,7 +45,10 @@ class PlantedRedisFaultsTest {
     static Stream<Planted> faults() {
         return Stream.of(
                 new Planted(
-                        "a home draws numbers alone", "OneHomeAtATime", withoutMajority(false), RunOptions.Workload.TICKETS),
+                        "a home draws numbers alone",
+                        "OneHomeAtATime",
+                        withoutMajority(false),
+                        RunOptions.Workload.TICKETS),
                 new Planted(
                         "a home commits alone",
                         "CommandsAreLinearizable",
@@ -163,19 +166,21 @@ class PlantedRedisFaultsTest {
                         right -> Command.of(Verbs.named("exists"), right.key())));
     }
 
-    /** A home does not wait for the other replicas. Unless it {@code sends} its batches, they get them only by pulls. */
-private static FaultHooks withoutMajority(boolean sends) {
+    /**
+     * A home does not wait for the other replicas. Unless it {@code sends} its batches, they get them only by pulls.
+     */
+    private static FaultHooks withoutMajority(boolean sends) {
         return new FaultHooks() {
             @Override
             public Storage client(NodeId caller, NodeId node, Storage real) {
                 return caller.equals(node)
                         ? real
                         : new TamperedStorage(real).on(BatchCall.Replicate.class, call -> {
-if (sends) {
-var _ = real.call(call);
-}
-return BatchFaults.acknowledged(call);
-});
+                            if (sends) {
+                                var _ = real.call(call);
+                            }
+                            return BatchFaults.acknowledged(call);
+                        });
             }
         };
     }

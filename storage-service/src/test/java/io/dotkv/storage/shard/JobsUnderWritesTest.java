@@ -169,7 +169,7 @@ class JobsUnderWritesTest {
     }
 
     @Test
-void retirementAndTheSweepOfHistoryGoOnWhileProgramsOverlap() {
+    void retirementAndTheSweepOfHistoryGoOnWhileProgramsOverlap() {
         Program open = beginProgram(0);
         overfillTheHistory();
         apply(busy, put(CART, EARLY), NAME);
@@ -180,7 +180,7 @@ void retirementAndTheSweepOfHistoryGoOnWhileProgramsOverlap() {
             open = next;
             time.runFor(Duration.ofMillis(100).toNanos());
         }
-        
+
         assertThat(busy.reading().clock().floorOf(RESTARTED.node())).isEqualTo(SUCCESSOR.boot());
         assertThat(row(busy, HistoryWatermark.key(busy.partition())).leaves()).isNotEmpty();
     }

@@ -150,8 +150,8 @@ class BadSectorTest {
     }
 
     /** The block may have held terms or batches too, so the storage must not keep its votes. */
-@Test
-void anUnreadableBlockOfOlderRecordsCostsOnlyTheIdOfTheStorage() throws IOException, RocksDBException {
+    @Test
+    void anUnreadableBlockOfOlderRecordsCostsOnlyTheIdOfTheStorage() throws IOException, RocksDBException {
         assertThat(recordsAfterARebuild(RECORDS)).isEqualTo(RECORDS.subList(1, RECORDS.size()));
     }
 

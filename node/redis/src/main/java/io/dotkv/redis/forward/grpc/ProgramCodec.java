@@ -1,6 +1,5 @@
 package io.dotkv.redis.forward.grpc;
 
-import io.dotkv.storage.api.CallTicket;
 import io.dotkv.bus.Topic;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.DotSet;
@@ -19,6 +18,7 @@ import io.dotkv.proto.program.v1.RunProgramsRequest;
 import io.dotkv.proto.program.v1.RunProgramsResponse;
 import io.dotkv.proto.program.v1.WatchedKey;
 import io.dotkv.proto.program.v1.Words;
+import io.dotkv.proto.storage.v1.Ticket;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.database.Footprint;
 import io.dotkv.redis.database.Requester;
@@ -31,7 +31,7 @@ import io.dotkv.redis.session.ClientProgram;
 import io.dotkv.redis.session.EndedCall;
 import io.dotkv.replication.api.ProgramTicket;
 import io.dotkv.security.Voucher;
-import io.dotkv.proto.storage.v1.Ticket;
+import io.dotkv.storage.api.CallTicket;
 import io.dotkv.wire.AlgebraCodec;
 import io.dotkv.wire.ReplyCodec;
 import java.util.LinkedHashMap;
@@ -110,7 +110,11 @@ final class ProgramCodec {
         ProgramTicket ticket = run.program().ticket();
         if (ticket != null) {
             message.getTicketBuilder()
-                    .setCall(Ticket.newBuilder().setSender(ticket.call().sender()).setNumber(ticket.call().number()).setFloor(ticket.call().floor()).setVersion(ticket.call().version()))
+                    .setCall(Ticket.newBuilder()
+                            .setSender(ticket.call().sender())
+                            .setNumber(ticket.call().number())
+                            .setFloor(ticket.call().floor())
+                            .setVersion(ticket.call().version()))
                     .setRegion(ticket.region())
                     .setPartition(ticket.partition().number());
         }
@@ -150,10 +154,13 @@ final class ProgramCodec {
             throw new MalformedException("the partition of a ticket is out of range");
         }
         Ticket call = ticket.getCall();
-if (call.getNumber() <= 0 || call.getFloor() < 0 || call.getVersion() < 0) {
-throw new MalformedException("a number of a ticket is out of range");
-}
-return new ProgramTicket(new CallTicket(call.getSender(), call.getNumber(), call.getFloor(), call.getVersion()), ticket.getRegion(), new PartitionId(ticket.getPartition()));
+        if (call.getNumber() <= 0 || call.getFloor() < 0 || call.getVersion() < 0) {
+            throw new MalformedException("a number of a ticket is out of range");
+        }
+        return new ProgramTicket(
+                new CallTicket(call.getSender(), call.getNumber(), call.getFloor(), call.getVersion()),
+                ticket.getRegion(),
+                new PartitionId(ticket.getPartition()));
     }
 
     private static Request decodeRequest(Words words) throws MalformedException {
