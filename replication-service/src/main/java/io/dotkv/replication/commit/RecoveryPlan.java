@@ -61,7 +61,7 @@ public record RecoveryPlan(SortedSet<PartitionId> further, List<BatchId> kept, L
         for (SortedMap<Integer, BatchCall.HeldHeader> holders : batches.sequencedValues()) {
             BatchHeader batch = holders.firstEntry().getValue().header();
             if (batch.partitions().stream()
-                    .map(electorates::get)
+                    .map(partition -> electorates.get(partition))
                     .allMatch(each -> each == null || mayBeCommitted(each, holders, promises))) {
                 plan.kept.add(batch.id());
             } else if (holders.values().stream().anyMatch(BatchCall.HeldHeader::isTentative)) {

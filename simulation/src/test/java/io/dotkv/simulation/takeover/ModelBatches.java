@@ -210,7 +210,7 @@ final class ModelBatches implements BatchAcceptor.Changes {
             if (world.has(BrokenRule.RECOVERS_PART_OF_BATCH)) {
                 header = new BatchHeader(
                         header.id(),
-                        ImmutableSortedMap.copyOf(Maps.filterKeys(header.terms(), call.partitions()::contains)),
+                        ImmutableSortedMap.copyOf(Maps.filterKeys(header.terms(), used -> call.partitions().contains(used))),
                         header.firstWrite());
             }
             headers.add(new BatchCall.HeldHeader(header, held.isTentative(), 0));
@@ -248,7 +248,7 @@ final class ModelBatches implements BatchAcceptor.Changes {
         kept.forEach(held ->
                 store(world.has(BrokenRule.KEEPS_IN_OLD_TERM) ? held.batch : held.batch.in(call.term()), false));
         long since = call.partitions().stream()
-                .map(storage.replicas::get)
+                .map(used -> storage.replicas.get(used))
                 .filter(Objects::nonNull)
                 .mapToLong(replica -> replica.sinceVersion)
                 .max()

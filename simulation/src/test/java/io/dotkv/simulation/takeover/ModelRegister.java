@@ -190,7 +190,7 @@ final class ModelRegister {
                 voters.put(node.number, Objects.requireNonNull(node.process.storage.replicas.get(partition)));
             }
         }
-        if (!Placement.hasMajority(placement.current(), voters::containsKey)) {
+        if (!Placement.hasMajority(placement.current(), voter -> voters.containsKey(voter))) {
             return false;
         }
         DotSet all = voters.values().stream().map(replica -> replica.clock).reduce(DotSet.EMPTY, DotSet::union);

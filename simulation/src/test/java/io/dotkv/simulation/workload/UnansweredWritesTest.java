@@ -119,7 +119,7 @@ class UnansweredWritesTest {
         int shares = Failure.values().length;
         List<Combination> all = combinations();
         for (int turn = 0; turn < Soak.size(1, shares); turn++) {
-            int share = (failure.ordinal() + turn) % shares;
+            int share = (List.of(Failure.values()).indexOf(failure) + turn) % shares;
             List<Combination> some = IntStream.range(0, all.size())
                     .filter(at -> at % shares == share)
                     .mapToObj(all::get)
@@ -201,8 +201,8 @@ class UnansweredWritesTest {
                 .name());
         List<ScriptedNode> others =
                 c.nodes().stream().filter(node -> !node.equals(home)).toList();
-        ScriptedNode forwarder = others.get(failure.ordinal() % 2);
-        ScriptedNode third = others.get(1 - failure.ordinal() % 2);
+        ScriptedNode forwarder = others.get(List.of(Failure.values()).indexOf(failure) % 2);
+        ScriptedNode third = others.get(1 - List.of(Failure.values()).indexOf(failure) % 2);
         forwarded.run(forwarder, CREATION);
         direct.run(home, CREATION);
 

@@ -145,7 +145,7 @@ public final class BatchWaits {
                         awaited.stream()
                                 .filter(each -> !end.apply(each).getNow(false))
                                 .flatMap(each -> each.batch.header().partitions().stream())
-                                .filter(stamps::containsKey)
+                                .filter(partition -> stamps.containsKey(partition))
                                 .collect(Collectors.toCollection(TreeSet::new)),
                         message -> message instanceof PullMessage.End last
                                 ? stamps.getOrDefault(last.partition(), UnaryOperator.identity())

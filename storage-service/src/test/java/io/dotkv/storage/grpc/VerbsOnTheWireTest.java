@@ -43,6 +43,7 @@ class VerbsOnTheWireTest extends CallsOnTheWireTest {
     }
 
     @Test
+    @SuppressWarnings("JUnitMethodInvoked") // The inherited tests make the calls whose words are compared.
     void theWordsAreThoseOfTheLastRelease() {
         requestsOnLatchesCross();
         eachCallToAHomeAndItsAnswerCross();
