@@ -138,14 +138,14 @@ public final class JobHistory implements CommandHistory {
 
     /** As Sidekiq does. The strict database is left out, because there a node that dies can lose the job. */
     private Pipeline pop() {
-int number = ledger.popSent();
+        int number = ledger.popSent();
         return new Pipeline(
                 settings.database,
                 List.of("BRPOP " + queue.waiting() + " " + BLOCK_SECONDS),
                 answer -> jobIn(answer).ifPresent(job -> {
                     job.takes++;
                     job.pops++;
-job.firstPop = Math.min(job.firstPop, number);
+                    job.firstPop = Math.min(job.firstPop, number);
                 }),
                 answer -> jobIn(answer)
                         .ifPresent(job -> job.poppedNanos = Math.min(job.poppedNanos, history.nowNanos())));

@@ -30,10 +30,10 @@ final class JobLedger {
     private final Excuses excuses;
     private final Map<String, TrackedJob> jobs = new LinkedHashMap<>();
     /** The jobs that a read has missed, each with the number of the last pop that had been sent. */
-private final Map<TrackedJob, Integer> missing = new LinkedHashMap<>();
+    private final Map<TrackedJob, Integer> missing = new LinkedHashMap<>();
 
-private int popsSent;
-private @Nullable String violation;
+    private int popsSent;
+    private @Nullable String violation;
 
     JobLedger(JobQueue queue, boolean isAtomic, boolean hasOneOrder, LongPredicate isWhole, Excuses excuses) {
         this.isOrdered = sentNanos -> isAtomic || (hasOneOrder && isWhole.test(sentNanos));
@@ -78,7 +78,8 @@ private @Nullable String violation;
             require(
                     !isWhole.test(job.sentNanos)
                             || ((!isOrdered.test(job.sentNanos) || seen.copies() <= 1)
-                                    && (seen.hasData() == seen.isKept() || isPopped(job, seen)) && seen.hasResult() == seen.isDone()),
+                                    && (seen.hasData() == seen.isKept() || isPopped(job, seen))
+                                    && seen.hasResult() == seen.isDone()),
                     job.name,
                     "shows a part of a program: " + seen);
             require(
@@ -89,20 +90,20 @@ private @Nullable String violation;
     }
 
     /** Notes that a {@code BRPOP} is sent, and returns its number. */
-int popSent() {
-return ++popsSent;
-}
+    int popSent() {
+        return ++popsSent;
+    }
 
-/** A pop takes effect before its reply leaves. So one that was sent before a read may still have to explain it. */
-private boolean isPopped(TrackedJob job, QueueSnapshot.Seen seen) {
-boolean mayBeUnderWay = isAtomic && popsSent > 0 && !job.isPopped() && !seen.isKept();
-if (mayBeUnderWay) {
-missing.putIfAbsent(job, popsSent);
-}
-return mayBeUnderWay || job.isPopped();
-}
+    /** A pop takes effect before its reply leaves. So one that was sent before a read may still have to explain it. */
+    private boolean isPopped(TrackedJob job, QueueSnapshot.Seen seen) {
+        boolean mayBeUnderWay = isAtomic && popsSent > 0 && !job.isPopped() && !seen.isKept();
+        if (mayBeUnderWay) {
+            missing.putIfAbsent(job, popsSent);
+        }
+        return mayBeUnderWay || job.isPopped();
+    }
 
-private void requireKept(TrackedJob job, QueueSnapshot.Seen seen, long beganNanos) {
+    private void requireKept(TrackedJob job, QueueSnapshot.Seen seen, long beganNanos) {
         if (job.finishing.wasAcknowledgedBefore(beganNanos)) {
             require(seen.isDone() && seen.hasResult(), job.name, "was finished, but is not done: " + seen);
         }
@@ -136,7 +137,8 @@ private void requireKept(TrackedJob job, QueueSnapshot.Seen seen, long beganNano
 
     /** The first one. */
     Optional<String> violation() {
-        missing.forEach((job, lastPop) -> require(job.firstPop <= lastPop, job.name, "was missing, but no pop had taken it"));
-return Optional.ofNullable(violation);
+        missing.forEach(
+                (job, lastPop) -> require(job.firstPop <= lastPop, job.name, "was missing, but no pop had taken it"));
+        return Optional.ofNullable(violation);
     }
 }

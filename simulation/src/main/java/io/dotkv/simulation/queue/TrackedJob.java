@@ -45,8 +45,8 @@ final class TrackedJob {
     int pops;
     /** When the first reply of a {@code BRPOP} with it has left its node. The job is in no list afterwards. */
     long poppedNanos = Long.MAX_VALUE;
-/** The number of the first pop that has got the job. */
-int firstPop = Integer.MAX_VALUE;
+    /** The number of the first pop that has got the job. */
+    int firstPop = Integer.MAX_VALUE;
 
     /** Whether a transaction that finishes it has had an unknown outcome. */
     boolean mayBeFinishedInPart;

@@ -210,7 +210,8 @@ final class ModelBatches implements BatchAcceptor.Changes {
             if (world.has(BrokenRule.RECOVERS_PART_OF_BATCH)) {
                 header = new BatchHeader(
                         header.id(),
-                        ImmutableSortedMap.copyOf(Maps.filterKeys(header.terms(), used -> call.partitions().contains(used))),
+                        ImmutableSortedMap.copyOf(Maps.filterKeys(
+                                header.terms(), used -> call.partitions().contains(used))),
                         header.firstWrite());
             }
             headers.add(new BatchCall.HeldHeader(header, held.isTentative(), 0));

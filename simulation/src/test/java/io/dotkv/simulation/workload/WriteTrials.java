@@ -106,7 +106,8 @@ final class WriteTrials {
             String tag = tagOf(at);
             Map<Step, String> record = replies.get(at);
             String text = KEY.matcher(combinations.get(at).requests(step)).replaceAll(tag + "$0");
-            List<Request> requests = parse(VALUE.matcher(text).replaceAll("1" + List.of(Step.values()).indexOf(step)), payload);
+            List<Request> requests = parse(
+                    VALUE.matcher(text).replaceAll("1" + List.of(Step.values()).indexOf(step)), payload);
             if (!requests.isEmpty()) {
                 CompletableFuture<Void> due = new CompletableFuture<>();
                 node.machine().endpoint().in(nanos * random.nextInt(100) / 100, () -> due.complete(null));
