@@ -38,6 +38,9 @@ final class CacheBudget {
     private int fullnessAtBegin;
     private boolean shrinks;
 
+    /** Bytes are counted before their batch commits, so the measurement that they start may not see their rows. */
+    private boolean mayHaveMissed;
+
     /** @param keptBytes those that are within the room */
     private record Measured(long bytes, long evictableBytes, long keptBytes, long writtenBefore, AtomicLong freed) {}
 
@@ -114,10 +117,11 @@ final class CacheBudget {
                             || restedNanos > Math.max(SECOND_NANOS / 4, 10 * tookNanos));
             // The bytes of deletes, expiry and pulls are not counted.
             boolean isOutdated = restedNanos > Math.max(10 * SECOND_NANOS, 200 * tookNanos)
-                    || (hasDeleted && restedNanos > Math.max(SECOND_NANOS, 50 * tookNanos));
+                    || ((hasDeleted || mayHaveMissed) && restedNanos > Math.max(SECOND_NANOS, 50 * tookNanos));
             if (!shrinks && !mayExceed && !isOutdated) {
                 return false;
             }
+            mayHaveMissed = mayExceed && grown > 0;
         }
         writtenAtBegin = written.get();
         hasDeleted = false;

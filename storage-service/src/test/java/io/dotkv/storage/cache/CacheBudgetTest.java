@@ -37,6 +37,20 @@ class CacheBudgetTest {
         assertThat(size).isBetween(LIMIT, LIMIT * 6 / 5);
     }
 
+    @Test
+    void aMeasurementThatAWriteHasStartedIsRepeatedOnce() {
+        long later = 2_000_000_000L;
+        CacheBudget budget = new CacheBudget(new CacheRoom(LIMIT, 1, 1, List.of()));
+        budget.measured(0, 0, 0);
+        budget.wrote(2 * LIMIT);
+        assertThat(budget.begins(0, 0)).isTrue();
+        budget.measured(0, 0, 0);
+
+        assertThat(budget.begins(0, later)).isTrue();
+        budget.measured(0, 0, later);
+        assertThat(budget.begins(0, 2 * later)).isFalse();
+    }
+
     @ParameterizedTest
     @CsvSource({
         "0,0,0,0,90",
