@@ -1,6 +1,7 @@
 package io.dotkv.client.admin.cluster;
 
 import io.dotkv.client.call.Endpoint;
+import io.dotkv.client.call.RefusedException;
 import io.dotkv.client.internal.Blocking;
 import java.time.Duration;
 import java.util.List;
