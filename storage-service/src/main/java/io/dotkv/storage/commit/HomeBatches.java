@@ -40,6 +40,9 @@ import org.jspecify.annotations.Nullable;
 public final class HomeBatches {
     private static final long FULL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /** A program that has waited so long for a recovery is undone, because the catch-up may wait for its rows. */
+    private static final long TERM_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
     private final BatchPorts ports;
     private final BatchOutbox outbox;
     private final AtomicLong numbers = new AtomicLong();
@@ -188,7 +191,11 @@ public final class HomeBatches {
         } else if (shard.isExpired(call.deadlineNanos())) {
             return refused(state.expired());
         } else if (!Iterables.all(used, replica -> isOpen(state, replica))) {
-            return refused(state.recovers());
+            if (program.awaitTerm(ports.clock().monotonicNanos()) < TERM_WAIT_NANOS) {
+                return refused(state.recovers());
+            }
+            ports.programs().undo(program);
+            return CompletableFuture.completedFuture(Outcome.done(false));
         } else if (!ports.programs().seal(program, call.program(), call.writes())) {
             return CompletableFuture.completedFuture(Outcome.done(false));
         }

@@ -42,6 +42,7 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
     private volatile boolean isSealed;
     private long heldBytes;
     private int idleTicks;
+    private @Nullable Long withoutTermSinceNanos;
     private ProgramRecords.@Nullable Stored record;
 
     enum State {
@@ -188,6 +189,14 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
             idleTicks = 0;
         }
         return moves;
+    }
+
+    /** Notes that the commit has found its home without a term, and returns the time since it first did. */
+    public synchronized long awaitTerm(long nowNanos) {
+        if (withoutTermSinceNanos == null) {
+            withoutTermSinceNanos = nowNanos;
+        }
+        return nowNanos - withoutTermSinceNanos;
     }
 
     synchronized void touch() {
