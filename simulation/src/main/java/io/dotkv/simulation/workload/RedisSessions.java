@@ -139,6 +139,13 @@ final class RedisSessions {
         return replies.all.whenCompleteAsync((_, _) -> session.close(), session.scheduler()::execute);
     }
 
+    /** Gives a pipeline to a node, on a connection whose replies never leave that node. */
+    void stall(SimulatedNode node, Pipeline pipeline) {
+        Replies replies = new Replies(Integer.MAX_VALUE, () -> {});
+        replies.isStalled = true;
+        var _ = run(node, pipeline.requests(), replies);
+    }
+
     List<CommandSpec> commandsOf(SimulatedNode node) {
         return portOf(node).sessions.commands().all();
     }
@@ -198,6 +205,7 @@ final class RedisSessions {
         private final int expected;
 
         private final Runnable onFault;
+        private boolean isStalled;
 
         Replies(int expected, Runnable onFault) {
             this.onFault = onFault;
@@ -217,6 +225,11 @@ final class RedisSessions {
             if (sent.size() == expected) {
                 all.complete(sent);
             }
+        }
+
+        @Override
+        public CompletionStage<Boolean> sent() {
+            return isStalled ? new CompletableFuture<>() : ReplyChannel.super.sent();
         }
 
         @Override

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.collections.PopRow;
 import io.dotkv.simulation.SimulatedCluster;
+import io.dotkv.simulation.machine.SimulatedDisk;
 import io.dotkv.simulation.redis.Pipeline;
 import io.dotkv.simulation.redis.PipelineAnswer;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What has expired or was popped at one home does not come back at another. The first home of three is n1. */
@@ -91,6 +93,46 @@ class NextHomeTest {
         c.pass(20 * SECOND);
         assertThat(taken).containsExactlyInAnyOrderElementsOf(JOBS);
         assertThat(run("n2", "LLEN q")).isEqualTo("0");
+    }
+
+    /** The home dies with the worker whose pop has emptied the key. After a restart, only the disks know the pop. */
+    @ParameterizedTest
+    @CsvSource({"EXISTS q, true, 1", "DEL q, false, 0", "DEL q, true, 0", "FLUSHDB, false, 0"})
+    void aDeleteAtTheNextHomeKeepsAPopFromBeingUndone(String command, boolean restarts, String length) {
+        start(SimulatedCluster.of(3), "n3");
+        run("n1", "LPUSH q job");
+        popWithoutSending("n1");
+        for (String node : restarts ? List.of("n2", "n3") : List.<String>of()) {
+            c.node(node).restart(SimulatedDisk::losePower);
+            c.pass(5 * SECOND);
+        }
+        c.node("n1").kill();
+        assertThat(run("n2", command + ";LLEN q")).isEqualTo("0");
+
+        c.node("n1").start();
+        c.awaitReady();
+        sessions.sweepPops();
+        c.pass(20 * SECOND);
+
+        assertThat(run("n1", "LLEN q")).isEqualTo(length);
+    }
+
+    @Test
+    void aDeleteEndsPendingPopsInOtherRegionsToo() {
+        start(SimulatedCluster.ofRegions("eu=3,us=1"), "eu1");
+        run("eu1", "LPUSH q a b c");
+        IntStream.range(0, 3).forEach(_ -> popWithoutSending("eu2"));
+        assertThat(c.node("us1").rows(PopRow.PREFIX)).hasSize(3);
+
+        assertThat(run("us1", "DEL q")).isEqualTo("0");
+
+        c.settle();
+        assertThat(c.node("eu1").rows(PopRow.PREFIX)).isEmpty();
+    }
+
+    private void popWithoutSending(String node) {
+        sessions.stall(c.node(node).machine(), new Pipeline(0, List.of("BRPOP q 0"), _ -> {}));
+        c.pass(SECOND);
     }
 
     @Test

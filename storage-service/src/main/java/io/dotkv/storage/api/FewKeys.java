@@ -9,7 +9,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The stored keys of the databases that have only few. A key may be named although it is deleted or has expired.
+ * The stored keys of the databases that have only few. A key may be named although it is deleted or has expired. A
+ * queue whose elements are all in pending pops is named too.
  *
  * @param byDatabase has no entry for a database with many keys, or about which nothing is known. {@link #STRICT} has
  *     an entry only if there are no strict keys

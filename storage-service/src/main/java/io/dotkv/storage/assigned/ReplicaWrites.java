@@ -3,6 +3,7 @@ package io.dotkv.storage.assigned;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.ElementRows;
+import io.dotkv.kernel.collections.PopRow;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Outcome;
@@ -334,8 +335,10 @@ public final class ReplicaWrites {
         if (found.shard().isExpired(deadlineNanos)) {
             return found.state().expired();
         }
+        PopRow pop = delta.parts().isEmpty() ? null : PopRow.of(delta.key());
+        Key owner = pop == null ? delta.key() : pop.owner();
         for (Delta part : delta.parts()) {
-            Refusal refusal = !delta.key().equals(ElementRows.ownerOf(part.key()))
+            Refusal refusal = !owner.equals(ElementRows.ownerOf(part.key()))
                     ? found.state().refuse(Refusal.Reason.NOT_UNDERSTOOD, "a part of the write is of another key")
                     : refusal(found, part, placement, deadlineNanos);
             if (refusal != null) {

@@ -22,6 +22,7 @@ import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.Edit;
 import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.kernel.collections.Kind;
+import io.dotkv.kernel.collections.PopRow;
 import io.dotkv.kernel.types.ElementLeaves;
 import io.dotkv.kernel.types.LargeCollections;
 import io.dotkv.storage.api.Execution;
@@ -176,16 +177,13 @@ public final class CommandRunner {
         StoredKey state = open(key, attempt);
         Key popKey = PendingPop.rowOf(command);
         Row popRow = popKey == null ? Row.EMPTY : ports.row(popKey);
-        boolean isPending = !popRow.leaves().isEmpty();
+        boolean isPending = popKey != null && !popRow.liveAt(attempt.nowMillis).leaves().isEmpty();
         try {
             Reply reply;
             EarlyExpiries early;
             try (state) {
                 reply = replyOf(
-                        isPending
-                                ? PendingPop.with(
-                                        command, popRow.leaves().getFirst().payload())
-                                : command,
+                        isPending ? PendingPop.with(command, popRow.leaves().getFirst()) : command,
                         new Slot(
                                 state, edit, attempt.nowMillis, attempt.id, maxValueBytes, Slot.writerOf(attempt.own)));
                 early = attempt.homes == null
@@ -193,8 +191,10 @@ public final class CommandRunner {
                         : EarlyExpiries.of(state, edit, attempt.homes, ports.peers());
             }
             boolean changesNothing = reply instanceof Reply.Failed || edit.isEmpty();
+            PopChanges pops =
+                    reply instanceof Reply.Failed ? PopChanges.NONE : PopChanges.of(ports, command, edit, attempt.nowMillis);
             Delta removal = changesNothing && !isPending && !early.areNone()
-                    ? new Change(command, state, new Edit(), attempt).stageRemoval(early)
+                    ? new Change(command, state, new Edit(), attempt).stageRemoval(early, pops)
                     : null;
             if (command.verb().equals(Verbs.VERSION) && reply instanceof Reply.Bulk(Bytes seen)) {
                 Bytes version = removal == null ? seen : versionOf(key, attempt);
@@ -211,6 +211,12 @@ public final class CommandRunner {
             }
             if (removal != null) {
                 return Execution.staged(reply, Executed.Effect.NONE, removal, "");
+            } else if (changesNothing && !pops.areNone()) {
+                // Here too, the queue gets no event.
+                Key first = pops.records().firstEntry().getKey();
+                KeyWrite write = new Change(command, state, edit, attempt).writeOf(first, ports.row(first));
+                String requestId = requestIdOf(command, attempt);
+                return Execution.staged(reply, Executed.Effect.NONE, pops.addTo(write).stage(requestId), requestId);
             } else if (changesNothing) {
                 return attempt.isRepeatedByHome()
                                 && !attempt.mode.isUndoable()
@@ -221,7 +227,7 @@ public final class CommandRunner {
             }
             return renewsTooLate(edit, state, attempt)
                     ? stage(command, attempt.atPresent())
-                    : new Change(command, state, edit, attempt).stage(reply, popRow, early);
+                    : new Change(command, state, edit, attempt).stage(reply, popRow, early, pops);
         } catch (CommandException e) {
             return Execution.unchanged(e.reply());
         } catch (LargeCollection.StaleIndexException e) {
@@ -407,20 +413,20 @@ public final class CommandRunner {
             this.requestId = requestIdOf(command, attempt);
         }
 
-        Execution stage(Reply reply, Row popRow, EarlyExpiries early) {
+        Execution stage(Reply reply, Row popRow, EarlyExpiries early, PopChanges pops) {
             boolean adds = edit.kind() == Kind.STRING
                     || edit.elements().sequencedValues().stream()
                             .anyMatch(each -> !(each instanceof Edit.Remove || each instanceof Edit.Expire));
             if (adds && !attempt.mayAdd && !drainsStream && popKey == null) {
                 throw new NotServedException(Refusal.Reason.OVERLOADED, Refusal.Cause.STORAGE_FULL, Room.FULL);
             }
-            Delta plain = plainPut();
+            Delta plain = pops.areNone() ? plainPut() : null;
             if (plain != null) {
                 return Execution.staged(reply, Executed.Effect.CHANGED, plain, requestId);
             }
             EditPlanner.check(key, edit);
             boolean existed = !adds && state.kind() != null;
-            Delta delta = planned(reply, popRow, early);
+            Delta delta = planned(reply, popRow, early, pops);
             if (delta == null) {
                 return Execution.unchanged(reply);
             }
@@ -431,8 +437,8 @@ public final class CommandRunner {
         /**
          * Stages only the removal of what has expired. It has no write id, since the command itself changes nothing.
          */
-        Delta stageRemoval(EarlyExpiries early) {
-            KeyWrite write = writeOf(key, state.row());
+        Delta stageRemoval(EarlyExpiries early, PopChanges pops) {
+            KeyWrite write = pops.addTo(writeOf(key, state.row()));
             write.recordAsExpiry();
             early.plan(write, edit, state);
             write.inline().as(ExpiryRole.KEEPS);
@@ -503,16 +509,17 @@ public final class CommandRunner {
                     before);
         }
 
-        private @Nullable Delta planned(Reply reply, Row popRow, EarlyExpiries early) {
+        private @Nullable Delta planned(Reply reply, Row popRow, EarlyExpiries early, PopChanges pops) {
             StringPlanner strings = new StringPlanner(
                     state, edit, maxValueBytes, ports.history().keeps(key), attempt.mode.mayBeRetry());
             strings.preferWholeValue();
-            KeyWrite write = writeOf(key, state.row());
+            KeyWrite write = pops.addTo(writeOf(key, state.row()));
             if (popKey != null && reply instanceof Reply.Bulk(Bytes taken)) {
-                write.pendingPop(popKey, popRow).putString(taken, true, 0);
+                boolean outlivesQueue = Objects.requireNonNull(PopRow.of(popKey)).outlivesQueue();
+                write.pendingPop(popKey, popRow).putString(taken, true, outlivesQueue ? 0 : state.expiresMillis());
             } else if (popKey != null) {
                 write.pendingPop(popKey, popRow).remove(_ -> true);
-            } else if (edit.onlyClears() && !LargeCollections.hasHead(state.row())) {
+            } else if (edit.onlyClears() && pops.areNone() && !LargeCollections.hasHead(state.row())) {
                 return write.stageSmallDelete(requestId);
             }
             if (!edit.clears()) {

@@ -19,8 +19,10 @@ import io.dotkv.storage.replica.store.RowFinder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Finds the keys of small databases in a storage. It reads the disk, so it runs on a reader. */
 record FewKeysSearch(Engine engine, StorageState state, Clock clock) {
@@ -44,6 +46,8 @@ record FewKeysSearch(Engine engine, StorageState state, Clock clock) {
             return Outcome.done(FewKeys.UNKNOWN);
         }
         SortedMap<Integer, List<Key>> found = new TreeMap<>();
+        // A pop or its undoing can move the last element of a queue during the search, so both ends of it count.
+        Set<Key> popped = new TreeSet<>(poppedQueues(replicas));
         try {
             for (int database : call.databases()) {
                 if (clock.monotonicNanos() - call.deadlineNanos() >= 0) {
@@ -54,8 +58,21 @@ record FewKeysSearch(Engine engine, StorageState state, Clock clock) {
         } catch (DamagedDataException e) {
             return Outcome.refused(state.damaged(e));
         }
+        popped.addAll(poppedQueues(replicas));
+        for (Key queue : popped) {
+            List<Key> keys = found.get(DatabaseKeys.databaseOf(queue));
+            if (keys != null && !keys.contains(queue)) {
+                keys.add(queue);
+            }
+        }
         // There is no snapshot, so a replica that has left meanwhile may have lost its rows during the search.
         return Outcome.done(areReadable(replicas, call) ? new FewKeys(found) : FewKeys.UNKNOWN);
+    }
+
+    private static List<Key> poppedQueues(List<Replica> replicas) {
+        return replicas.stream()
+                .flatMap(replica -> replica.maintenance().poppedQueues().stream())
+                .toList();
     }
 
     private static boolean areReadable(List<Replica> replicas, HomeCall.FindFewKeys call) {

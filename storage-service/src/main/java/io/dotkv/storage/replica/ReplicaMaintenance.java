@@ -15,6 +15,7 @@ import io.dotkv.storage.replica.store.EventLog;
 import io.dotkv.storage.replica.write.ChangedKeys;
 import io.dotkv.storage.replica.write.EmptyDatabases;
 import io.dotkv.storage.replica.write.RowWriter;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -115,6 +116,11 @@ public final class ReplicaMaintenance {
     /** Any thread. */
     public EmptyDatabases emptyDatabases() {
         return rows.staging().emptyDatabases();
+    }
+
+    /** The keys that have pending pops. Any thread. */
+    public List<Key> poppedQueues() {
+        return rows.staging().pops().queues();
     }
 
     /**

@@ -14,6 +14,8 @@ import io.dotkv.commands.Slot;
 import io.dotkv.commands.Verb;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.collections.Edit;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.collections.PopRow;
 import io.dotkv.kernel.encoding.ByteReader;
@@ -40,10 +42,11 @@ import org.jspecify.annotations.Nullable;
  * <p>If the record exists, the replica {@linkplain #with appends} it to the arguments. A repeated {@code .poptake} then
  * gives the same reply and pops nothing. Without the record, the other two verbs change nothing.
  *
- * @param expiresMillis the expiry of the key at the time of the pop; 0 for none
+ * <p>The record expires and is deleted with its key, unless it {@linkplain PopRow#outlivesQueue outlives} that key.
+ *
  * @param words the popped values, or each member followed by its score
  */
-public record PendingPop(Verb pop, long expiresMillis, List<Bytes> words) {
+public record PendingPop(Verb pop, List<Bytes> words) {
     static final Verb TAKE = Verb.writer(".poptake", -5, Behavior.POPS, PendingPop::popEvents, PendingPop::runTake);
     static final Verb DONE = Verb.writer(".popdone", -3, Behavior.TRIMS, Verb.Events.NONE, (_, _) -> Reply.OK);
     static final Verb UNDO = Verb.writer(".popundo", -3, Behavior.APPENDS, PendingPop::pushEvents, PendingPop::runUndo);
@@ -77,6 +80,16 @@ public record PendingPop(Verb pop, long expiresMillis, List<Bytes> words) {
         return command.verb().equals(DONE) || command.verb().equals(UNDO);
     }
 
+    /**
+     * Whether a command that has made this edit deletes the pending pops of its key. A {@code DEL} does so even if they
+     * have emptied the key. A trim concerns only the elements that it sees, and a move must not lose any.
+     */
+    public static boolean areDeletedBy(Command command, Edit edit) {
+        return edit.clears()
+                ? edit.moved() == null && command.verb().removesFrom() == null
+                : command.verb().equals(Verbs.DEL) || command.verb().name().equals("unlink");
+    }
+
     /** The key of the record that a command writes or deletes; null for a command of any other verb. */
     public static @Nullable Key rowOf(Command command) {
         return (isTakenBy(command) || isEndedBy(command))
@@ -86,12 +99,15 @@ public record PendingPop(Verb pop, long expiresMillis, List<Bytes> words) {
                 : null;
     }
 
-    /** One of the three commands, extended by the stored record of its token. */
-    public static Command with(Command command, Bytes stored) {
+    /** One of the three commands, extended by the expiry and the content of the record of its token. */
+    public static Command with(Command command, Leaf stored) {
         return new Command(
                 command.verb(),
                 command.key(),
-                Stream.concat(command.arguments().stream(), Stream.of(stored)).toList());
+                Stream.concat(
+                                command.arguments().stream(),
+                                Stream.of(Argument.of(stored.expiresMillis()), stored.payload()))
+                        .toList());
     }
 
     /** The items that the pop has replied. */
@@ -107,7 +123,6 @@ public record PendingPop(Verb pop, long expiresMillis, List<Bytes> words) {
         ByteWriter out = new ByteWriter(
                 32 + words.stream().mapToInt(word -> word.length() + 4).sum());
         out.writeBytes(Bytes.utf8(pop.name()));
-        out.writeLong(expiresMillis);
         words.forEach(out::writeBytes);
         return Bytes.wrap(out.toByteArray());
     }
@@ -117,12 +132,11 @@ public record PendingPop(Verb pop, long expiresMillis, List<Bytes> words) {
         ByteReader in = new ByteReader(stored.array());
         try {
             Verb pop = popNamed(in.readBytes());
-            long expiresMillis = in.readLong();
             List<Bytes> words = new ArrayList<>();
             while (in.remaining() > 0) {
                 words.add(in.readBytes());
             }
-            return new PendingPop(pop, expiresMillis, words);
+            return new PendingPop(pop, words);
         } catch (MalformedException e) {
             throw new CommandException("ERR the record of a pop is malformed: " + e.getMessage());
         }
@@ -160,23 +174,23 @@ public record PendingPop(Verb pop, long expiresMillis, List<Bytes> words) {
                         ? Bytes.utf8(Doubles.format(score))
                         : ((Reply.Bulk) item).bytes())
                 .toList();
-        return Reply.of(new PendingPop(pop, slot.state().expiresMillis(), words).encode());
+        return Reply.of(new PendingPop(pop, words).encode());
     }
 
     private static Reply runUndo(List<Bytes> arguments, Slot slot) {
         checkToken(arguments);
-        if (arguments.size() == 1) {
+        if (arguments.size() < 3) {
             return Reply.NIL;
         }
         // The token names the elements of a list. So they merge if two regions undo the same pop.
         ByteBuffer token = ByteBuffer.wrap(arguments.getFirst().array());
         CommandId id = new CommandId(token.getLong(Long.BYTES), token.getLong(2 * Long.BYTES));
-        return decode(arguments.getLast())
-                .pushBack(new Slot(slot.state(), slot.edit(), slot.nowMillis(), id, Integer.MAX_VALUE, slot.writer()));
+        Slot named = new Slot(slot.state(), slot.edit(), slot.nowMillis(), id, Integer.MAX_VALUE, slot.writer());
+        return decode(arguments.getLast()).pushBack(named, Argument.integer(arguments.get(arguments.size() - 2)));
     }
 
-    /** The elements share the fate of their key if that has expired, or if a key of another type has replaced it. */
-    private Reply pushBack(Slot slot) {
+    /** The elements are dropped if a key of another type has replaced theirs. */
+    private Reply pushBack(Slot slot, long expiresMillis) {
         Kind kind = Objects.requireNonNull(pop.removesFrom());
         if (slot.exists() ? !slot.state().has(kind) : expiresMillis != 0 && expiresMillis <= slot.nowMillis()) {
             return Reply.NIL;

@@ -31,6 +31,11 @@ public record PopRow(Bytes token, Key owner) {
                 : null;
     }
 
+    /** Whether the elements return even if their queue is deleted or expires. The last bit of the token says so. */
+    public boolean outlivesQueue() {
+        return (token.array()[TOKEN_BYTES - 1] & 1) == 1;
+    }
+
     public Key key() {
         return new Key(PREFIX.concat(token).concat(owner.bytes()));
     }

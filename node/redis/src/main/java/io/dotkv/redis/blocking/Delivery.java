@@ -105,7 +105,7 @@ final class Delivery {
     }
 
     private CompletionStage<Reply> takePending(PendingPops pops, Command pop, Keyspace keyspace) {
-        PopRow row = pops.open(database, pop.key());
+        PopRow row = pops.open(database, pop.key(), unconfirmed != null);
         pending = row;
         Command taking = PendingPop.take(row.token(), pop);
         long begunNanos = session.databases().clock().monotonicNanos();

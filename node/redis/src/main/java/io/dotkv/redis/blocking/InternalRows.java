@@ -51,15 +51,19 @@ final class InternalRows {
     }
 
     CompletionStage<Optional<ScanPage>> scan(Bytes prefix, Optional<PageToken> page) {
+        return page(prefix, page).thenApply(InternalRows::ifDone);
+    }
+
+    /** As {@link #scan}, but tells why it has failed. */
+    CompletionStage<Result<ScanPage>> page(Bytes prefix, Optional<PageToken> page) {
         return rows.scan(new Operation.Scan(
-                        prefix,
-                        page,
-                        PAGE_ROWS,
-                        databases.settings().level(),
-                        Portion.USUAL_BYTES,
-                        false,
-                        databases.deadlineNanos()))
-                .thenApply(InternalRows::ifDone);
+                prefix,
+                page,
+                PAGE_ROWS,
+                databases.settings().level(),
+                Portion.USUAL_BYTES,
+                false,
+                databases.deadlineNanos()));
     }
 
     /**

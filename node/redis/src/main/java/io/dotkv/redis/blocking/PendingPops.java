@@ -14,10 +14,10 @@ import io.dotkv.kernel.collections.PopRow;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.redis.database.Databases;
+import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.database.Requester;
 import io.dotkv.replication.api.PageToken;
 import io.dotkv.replication.api.Replication;
-import io.dotkv.replication.api.ScanPage;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -36,6 +36,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Ends the {@linkplain PendingPop pending pops} of this process, and undoes those that nobody else will end. The token
@@ -107,12 +108,27 @@ public final class PendingPops {
         return members.areUpgraded().getAsBoolean();
     }
 
+    /** The pending pops of all nodes. The stage completes on any thread, and fails with the error of a scan. */
+    public CompletionStage<List<PopRow>> all() {
+        List<PopRow> found = new ArrayList<>();
+        return arePossible() ? collect(Optional.empty(), found) : CompletableFuture.completedFuture(found);
+    }
+
+    private CompletionStage<List<PopRow>> collect(Optional<PageToken> from, List<PopRow> found) {
+        return rows.page(PopRow.PREFIX, from).thenApply(Errors::orThrow).thenCompose(page -> {
+            page.entries().stream()
+                    .flatMap(entry -> Stream.ofNullable(PopRow.of(entry.key())))
+                    .forEach(found::add);
+            return page.next().isPresent() ? collect(page.next(), found) : CompletableFuture.completedFuture(found);
+        });
+    }
+
     /** Names a new pop. The caller must {@link #end}, {@link #abandon} or {@link #close} it. */
-    PopRow open(int database, Key source) {
+    PopRow open(int database, Key source, boolean outlivesQueue) {
         Bytes token = Bytes.wrap(ByteBuffer.allocate(PopRow.TOKEN_BYTES)
                 .putLong(node)
                 .putLong(process)
-                .putLong(numbers.incrementAndGet())
+                .putLong(numbers.addAndGet(2) + (outlivesQueue ? 1 : 0))
                 .array());
         open.put(token, new CompletableFuture<>());
         return new PopRow(token, DatabaseKeys.stored(database, source));
@@ -201,23 +217,11 @@ public final class PendingPops {
     private final class Sweep {
         private final Map<Bytes, Integer> absent = new HashMap<>();
         private final List<PopRow> due = new ArrayList<>();
-        private Optional<PageToken> page = Optional.empty();
 
         CompletionStage<Void> run() {
-            return Requester.repeat(() -> rows.scan(PopRow.PREFIX, page).thenApply(this::take))
+            return all().thenAccept(found -> found.stream().filter(this::isDue).forEach(due::add))
+                    .handle((_, thrown) -> againUnless(thrown == null))
                     .thenComposeAsync(_ -> undoDue(), scheduler::execute);
-        }
-
-        private boolean take(Optional<ScanPage> found) {
-            againUnless(found.isPresent());
-            for (ScanPage.Entry entry : found.map(ScanPage::entries).orElse(List.of())) {
-                PopRow pop = PopRow.of(entry.key());
-                if (pop != null && isDue(pop)) {
-                    due.add(pop);
-                }
-            }
-            page = found.flatMap(ScanPage::next);
-            return page.isPresent();
         }
 
         private boolean isDue(PopRow pop) {

@@ -71,7 +71,7 @@ public final class DataCommands {
         CopyCommands.addTo(table);
         AlgebraRequest.addTo(table);
         KeyspaceCommands.addTo(table);
-        Flush.addTo(table);
+        Flush.addTo(table, pending);
         new CursorScan(bookmarks).addTo(table);
         BitOperation.addTo(table);
         HyperLogLogCommands.addTo(table);

@@ -2,13 +2,17 @@ package io.dotkv.redis.keys;
 
 import com.google.common.collect.Lists;
 import io.dotkv.commands.Argument;
+import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.verbs.PendingPop;
 import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.collections.PopRow;
 import io.dotkv.redis.Request;
+import io.dotkv.redis.blocking.PendingPops;
 import io.dotkv.redis.cluster.SlotSet;
 import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.database.KeyNames;
@@ -29,13 +33,14 @@ import io.dotkv.replication.api.KeyPlace;
 import io.dotkv.replication.api.ListFewKeys;
 import io.dotkv.replication.api.RunCommands;
 import io.dotkv.storage.api.FewKeys;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,23 +56,27 @@ final class Flush {
     private final Session session;
     private final Request request;
     private final @Nullable Keyspace outer;
+    private final @Nullable PendingPops pops;
     private boolean isBegun;
 
-    private Flush(Session session, Request request, @Nullable Keyspace outer) {
+    private Flush(Session session, Request request, @Nullable Keyspace outer, @Nullable PendingPops pops) {
         this.session = session;
         this.request = request;
         this.outer = outer;
+        this.pops = pops;
     }
 
-    static void addTo(CommandTable table) {
-        table.add(command("flushdb", session -> List.of(session.database())), StepEvents.NONE);
-        table.add(command("flushall", session -> session.databases().numbers()), StepEvents.NONE);
+    static void addTo(CommandTable table, @Nullable PendingPops pops) {
+        table.add(command("flushdb", pops, session -> List.of(session.database())), StepEvents.NONE);
+        table.add(command("flushall", pops, session -> session.databases().numbers()), StepEvents.NONE);
     }
 
-    private static CommandSpec command(String name, Function<Session, List<Integer>> databases) {
-        Handler.Local alone = (session, request) -> new Flush(session, request, null).run(databases.apply(session));
+    private static CommandSpec command(
+            String name, @Nullable PendingPops pops, Function<Session, List<Integer>> databases) {
+        Handler.Local alone =
+                (session, request) -> new Flush(session, request, null, pops).run(databases.apply(session));
         Handler.OnKeys nested = (session, request, keyspace) -> KeyspaceCommands.beforeListing(keyspace)
-                .thenCompose(_ -> new Flush(session, request, keyspace).run(databases.apply(session)));
+                .thenCompose(_ -> new Flush(session, request, keyspace, pops).run(databases.apply(session)));
         return new CommandSpec(name, -1, Set.of(Flag.WRITE), KeyPositions.NONE, new Handler.TwoWays(alone, nested));
     }
 
@@ -92,12 +101,43 @@ final class Flush {
                         session.databases().settings().level(),
                         session.databases().deadlineNanos()))
                 .thenApply(Errors::orThrow)
-                .thenCompose(few -> inTurn(
-                        databases.stream()
-                                .sorted(Comparator.comparing(
-                                        database -> !few.byDatabase().containsKey(storedNumber(database))))
-                                .toList(),
-                        database -> empty(database, few)));
+                .thenCompose(few -> {
+                    Predicate<Integer> isSmall = database -> few.byDatabase().containsKey(storedNumber(database));
+                    return inTurn(databases.stream().filter(isSmall).toList(), database -> empty(database, few))
+                            .thenCompose(_ -> emptyLarge(
+                                    databases.stream().filter(isSmall.negate()).toList()));
+                });
+    }
+
+    /**
+     * No page lists a queue whose elements are all in pending pops. Such pops are ended before the pages, or they could
+     * be undone behind the listing, and after the pages, because more may have begun.
+     */
+    private CompletionStage<?> emptyLarge(List<Integer> databases) {
+        List<Integer> available = databases.stream()
+                .filter(database -> !session.caller().isStrict(database))
+                .toList();
+        return endPops(available)
+                .thenCompose(_ -> inTurn(databases, this::emptyByPages))
+                .thenCompose(_ -> endPops(available));
+    }
+
+    private CompletionStage<?> endPops(List<Integer> databases) {
+        return pops == null || databases.isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : session.caller()
+                        .onScheduler(pops.all().toCompletableFuture())
+                        .thenCompose(all -> inTurn(databases, database -> endPops(database, all)));
+    }
+
+    private CompletionStage<?> endPops(int database, List<PopRow> all) {
+        SlotSet slots = session.share().covered();
+        List<Command> ends = all.stream()
+                .filter(pop -> !pop.outlivesQueue() && DatabaseKeys.databaseOf(pop.owner()) == database)
+                .map(pop -> PendingPop.done(pop.token(), new Key(DatabaseKeys.nameOf(pop.owner()))))
+                .filter(end -> slots.hasKey(end.key().bytes()))
+                .toList();
+        return send(database, ends, Lists.transform(ends, end -> end.key().bytes()));
     }
 
     private static CompletionStage<?> inTurn(List<Integer> databases, IntFunction<CompletionStage<?>> step) {
@@ -113,10 +153,7 @@ final class Flush {
     }
 
     private CompletionStage<?> empty(int database, FewKeys few) {
-        List<Key> keys = few.byDatabase().get(storedNumber(database));
-        if (keys == null) {
-            return emptyByPages(database);
-        }
+        List<Key> keys = Objects.requireNonNull(few.byDatabase().get(storedNumber(database)));
         session.databases().requireOpen(session.caller(), database);
         SlotSet slots = session.share().covered();
         List<Bytes> names = keys.stream()
@@ -162,17 +199,21 @@ final class Flush {
     }
 
     private CompletionStage<?> delete(int database, List<Bytes> names, List<Bytes> scope) {
+        return send(database, EachKeyCommands.each(Verbs.DEL, names), scope);
+    }
+
+    private CompletionStage<?> send(int database, List<Command> commands, List<Bytes> scope) {
         if (outer != null) {
             outer.requireTimeToList();
         }
-        if (names.isEmpty()) {
+        if (commands.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
         isBegun = true;
 
         KeyProgram delete = keyspace -> {
             keyspace.stepsOf(request.name());
-            return EachKeyCommands.sum(Verbs.DEL, names, keyspace).thenApply(Reply::of);
+            return keyspace.require(commands).thenApply(_ -> Reply.OK);
         };
         return outer != null && outer.database() == database
                 ? delete.run(outer)

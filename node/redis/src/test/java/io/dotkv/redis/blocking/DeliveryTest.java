@@ -9,6 +9,7 @@ import io.dotkv.redis.SimulatedRedis;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -144,6 +145,70 @@ class DeliveryTest {
             stallIn("BLPOP q 0");
             letTheNodeDie();
             other.expect("EXISTS q > " + exists + "\nPERSIST q > " + exists);
+        }
+
+        /** Two pops are pending, and have left so many elements in the key. */
+        private void stallTwoPops(int left) {
+            other.call("RPUSH q a b" + " c".repeat(left));
+            stallIn("BLPOP q 0");
+            SessionClient second = redis.client(0, 2);
+            second.stall();
+            second.send("BLPOP q 0");
+            redis.pass(A_MOMENT);
+        }
+
+        @ParameterizedTest
+        @CsvSource(delimiter = '|', textBlock = """
+                0   | DEL q                             | []
+                1   | UNLINK q;RPUSH q new              | [new]
+                100 | DEL q other                       | []
+                0   | MULTI;UNLINK q;RPUSH q new;EXEC   | [new]
+                0   | FLUSHDB                           | []
+                1   | FLUSHALL                          | []
+                0   | MULTI;LLEN q;FLUSHDB;EXEC         | []
+                0   | MSET MANY;FLUSHALL                | []
+                0   | MSET MANY;MULTI;LLEN q;FLUSHDB;EXEC | []
+                0   | SET q text PX 1                   | []
+                0   | RPUSH r new;RENAME r q            | [new]
+                1   | RPUSH r 1;SORT r STORE q          | [1]
+                1   | EXPIRE q 0                        | []
+                1   | EXPIRE q 1                        | []
+                100 | EXPIRE q 1                        | []
+                1   | EXPIRE q 1;PERSIST q;LPOP q       | [a, b]
+                1   | LTRIM q 1 -1                      | [a, b]
+                1   | RENAME q r                        | [a, b]
+                0   | SELECT 3;DEL q;FLUSHDB;SELECT 2   | [a, b]
+                0   | SELECT 3;MSET MANY;FLUSHDB;SELECT 2 | [a, b]
+                """)
+        void pendingElementsAreDeletedWithTheirKey(int left, String commands, String rest) {
+            stallTwoPops(left);
+            String many = IntStream.range(0, 40)
+                    .mapToObj(number -> number + "k".repeat(2_000) + " v")
+                    .collect(Collectors.joining(" "));
+            for (String command : commands.replace("MANY", many).split(";", -1)) {
+                assertThat(other.call(command)).doesNotContain("ERR", "UNKNOWN", "TRYAGAIN");
+            }
+            letTheNodeDie();
+            other.expect("LRANGE q 0 -1 > " + rest);
+        }
+
+        @Test
+        void aDeleteOfOnlyPendingElementsFindsNoKeyAndLeavesTheReplyAlone() {
+            stallTwoPops(0);
+            other.expect("WATCH q > OK\nDEL q > 0\nMULTI > OK\nLLEN q > QUEUED\nEXEC > [0]");
+            worker.resume();
+            assertThat(worker.read()).isEqualTo("[q, a]");
+        }
+
+        @Test
+        void anElementOfAnExpiredKeyDoesNotReturnToItsSuccessor() {
+            other.expect("RPUSH q a b > 2\nPEXPIRE q 500 > 1");
+            stallIn("BLPOP q 0");
+            redis.pass(Duration.ofSeconds(1));
+            other.expect("RPUSH q new > 1");
+            worker.disconnect();
+            redis.pass(A_MOMENT);
+            other.expect("LRANGE q 0 -1 > [new]");
         }
 
         @Test

@@ -86,6 +86,7 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
         this.writeIds = new WriteIds(writes, store.unnamed(engine));
         this.plainPuts = new PlainPuts(this, recent);
         store.forEachResidual(engine, recent::residualCame);
+        staging.pops().load(engine, store);
         log.keepFrom(staging.rollbackLog()::firstEvent);
     }
 

@@ -34,6 +34,7 @@ public final class Staging {
     private final List<Key> restated = new ArrayList<>();
     private final ChangedKeys changedKeys = new ChangedKeys();
     private final EmptyDatabases emptyDatabases = new EmptyDatabases();
+    private final PopIndex pops = new PopIndex();
     private final RowSummaries summaries = new RowSummaries();
     private final WatchStamps stamps = new WatchStamps();
     private final RollbackLog rollbackLog = new RollbackLog();
@@ -126,6 +127,10 @@ public final class Staging {
         return emptyDatabases;
     }
 
+    public PopIndex pops() {
+        return pops;
+    }
+
     /** Of the rows that the batches so far have written. */
     public RowSummaries summaries() {
         return summaries;
@@ -212,6 +217,8 @@ public final class Staging {
                 + (change.before() == null ? 0 : Leaf.sizeBytes(change.before().leaves()));
         if (!key.isInternal()) {
             siblings.changed(valuesBefore, valuesOf(change.after()));
+        } else {
+            pops.changed(key, !change.after().leaves().isEmpty());
         }
         boolean has = !change.after().context().isEmpty();
         hasResiduals |= has;
@@ -349,6 +356,7 @@ public final class Staging {
     /** The engine has the batch. */
     public void written() {
         emptyDatabases.written();
+        pops.written();
 
         changes = Map.of();
         hasGroups = false;
