@@ -5,6 +5,7 @@ import io.dotkv.commands.Allowance;
 import io.dotkv.commands.CommandException;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.CancelLeaves;
+import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.ExpiryRole;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.KeyExpiry;
@@ -161,8 +162,39 @@ final class EditPlanner {
             write.inline().expiryMark(expiresMillis);
         }
         if (!edit.clears() && !keeping.isOwn() && state.mayHaveEnded()) {
-            write.deleteEnded(state.kind() == null);
+            write.deleteEnded(state.kind() == null && !hasOvertakingExpiry());
         }
+    }
+
+    /**
+     * Whether the expiry of a key that seems absent has arrived before earlier events, which may be its elements. No
+     * client can have seen that expiry here, so it counts as concurrent with this write.
+     */
+    private boolean hasOvertakingExpiry() {
+        Leaf setter = KeyExpiry.setterIn(state.row().leaves());
+        if (setter == null) {
+            return false;
+        }
+        DotSet earlier = DotSet.EMPTY;
+        for (Leaf head : state.live()) {
+            Kind kind = LargeCollections.headOf(head);
+            if (kind == null || head.time().compareTo(setter.time()) < 0) {
+                continue;
+            }
+            LargeCollection rows = state.collection(kind).rows();
+            DotSet seen = LargeCollections.clocksOf(List.of(head));
+            if (rows == null
+                    || write.hasSeen(seen)
+                    || !rows.index().isEmptyAt(setter.time().millis())) {
+                return false;
+            }
+            // A later head does not tell which events of other actors came before the expiry.
+            earlier = earlier.union(
+                    head.time().equals(setter.time())
+                            ? seen
+                            : DotSet.upTo(setter.dot().actor(), setter.dot().counter()));
+        }
+        return !write.hasSeen(earlier);
     }
 
     private void planElements(Kind kind) {

@@ -66,7 +66,7 @@ final class KeyWrite {
         final Part control;
         boolean isCleared;
 
-        /** The dots of the element leaves to delete; null unless the write deletes only part of the collection. */
+        /** The dots of the element leaves that were moved or have expired, and are to be deleted; null for none. */
         @Nullable
         DotSet moved;
 
@@ -214,6 +214,11 @@ final class KeyWrite {
         isExpiry = true;
     }
 
+    /** Whether the replica has applied all these events. */
+    boolean hasSeen(DotSet events) {
+        return ports.rows().clock().containsAll(events);
+    }
+
     /** The first dot that this write will take. */
     Dot firstEvent() {
         return ports.rows().next(writer.own);
@@ -298,7 +303,7 @@ final class KeyWrite {
             long endMillis = LargeCollections.endMillis(deciding, collection.control.before);
             collection.isCleared = (endMillis != 0 && endMillis <= writer.nowMillis)
                     || (!heads.isEmpty() && expired.size() == heads.size());
-            if (!collection.isCleared && !deciding.isEmpty() && !expired.isEmpty()) {
+            if (!deciding.isEmpty() && !expired.isEmpty()) {
                 collection.moved = LargeCollections.clocksOf(expired);
             }
             if ((collection.isCleared || collection.moved != null) && writer.mayLackExpiry) {
@@ -381,7 +386,9 @@ final class KeyWrite {
     private void editControl(Touched collection) {
         Row before = collection.control.before;
         if (collection.isCleared) {
-            collection.control.edit.clearMark(ports.rows().clock().union(LargeCollections.cleared(before)));
+            // The elements of an expired head can still be on their way from another region.
+            DotSet gone = ports.rows().clock().union(Objects.requireNonNullElse(collection.moved, DotSet.EMPTY));
+            collection.control.edit.clearMark(gone.union(LargeCollections.cleared(before)));
         } else if (collection.moved != null) {
             collection.control.edit.partialClearMark(collection.moved.union(LargeCollections.cleared(before)));
         }
