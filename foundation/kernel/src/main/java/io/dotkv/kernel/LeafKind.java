@@ -18,6 +18,8 @@ public enum LeafKind {
     RESET_CANCEL,
     /** Says that a command has given a key or a field the expiry of this leaf. */
     EXPIRY_MARK,
+    /** Says that a command has found the key or some of its fields expired. */
+    END_MARK,
     /** Stands for a removed value, and hides the older values at the path of that value. */
     REMOVAL_MARK,
     /** Says that a collection or a string of the key has element rows. */
@@ -57,6 +59,7 @@ public enum LeafKind {
             case 18 -> REMOVAL_MARK;
             case 20 -> path.length == 1 ? HEADER : VALUE;
             case 21 -> PAGE;
+            case 22 -> path.length == 1 ? END_MARK : VALUE;
             default -> isCounter(path) ? ofCounter(payload) : VALUE;
         };
     }
@@ -95,7 +98,7 @@ public enum LeafKind {
     /** Whether such a leaf only changes how other leaves of its row are read, and so makes no key or element exist. */
     public boolean describesOthers() {
         return switch (this) {
-            case SURPLUS_CANCEL, RESET_CANCEL, EXPIRY_MARK, REMOVAL_MARK -> true;
+            case SURPLUS_CANCEL, RESET_CANCEL, EXPIRY_MARK, END_MARK, REMOVAL_MARK -> true;
             case VALUE, SHARE, HEAD, CLEAR_MARK, DEADLINE, SWEPT_MARK, HEADER, PAGE -> false;
         };
     }
@@ -107,8 +110,8 @@ public enum LeafKind {
     public boolean isRecord() {
         return switch (this) {
             case RESET_CANCEL, REMOVAL_MARK -> true;
-            case VALUE, SHARE, SURPLUS_CANCEL, EXPIRY_MARK, HEAD, CLEAR_MARK, DEADLINE, SWEPT_MARK, HEADER, PAGE ->
-                false;
+            case VALUE, SHARE, SURPLUS_CANCEL, EXPIRY_MARK, END_MARK -> false;
+            case HEAD, CLEAR_MARK, DEADLINE, SWEPT_MARK, HEADER, PAGE -> false;
         };
     }
 }

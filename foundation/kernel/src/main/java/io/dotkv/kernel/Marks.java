@@ -31,11 +31,8 @@ public final class Marks {
         return LeafKind.of(leaf) == LeafKind.EXPIRY_MARK;
     }
 
-    /**
-     * Whether a leaf is an expiry mark that sets no expiry, and only tells that its write has removed expired leaves.
-     */
     public static boolean isEnd(Leaf leaf) {
-        return leaf.role().isOwn() && isExpiry(leaf);
+        return LeafKind.of(leaf) == LeafKind.END_MARK;
     }
 
     public static boolean isRemoval(Leaf leaf) {

@@ -38,6 +38,7 @@ public final class PlainLeaves {
         // An increment that has expired must not draw a later counter into the value.
         return leaf -> leaf.path().isEmpty()
                 || Marks.isExpiry(leaf)
+                || Marks.isEnd(leaf)
                 || leaf.path().equals(HEADER)
                 || leaf.path().equals(DECIMAL)
                 || (leaf.path().equals(COUNTER) && expiries.contains(leaf.expiresMillis()));

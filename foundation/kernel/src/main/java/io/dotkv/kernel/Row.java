@@ -60,9 +60,12 @@ public record Row(List<Leaf> leaves, DotSet context) {
         return shown.equals(leaves) ? this : new Row(shown, context);
     }
 
-    /** The same without the leaves that have expired. */
+    /** The same without the leaves that have expired, by the wall time or by an {@linkplain EndMarks end mark}. */
     public Row liveAt(long wallMillis) {
         Row shown = shown();
+        if (shown.leaves.size() < leaves.size()) {
+            shown = new Row(EndMarks.in(this, wallMillis).remaining(shown.leaves, this), context);
+        }
         for (Leaf leaf : shown.leaves) {
             if (leaf.isExpiredAt(wallMillis)) {
                 return new Row(

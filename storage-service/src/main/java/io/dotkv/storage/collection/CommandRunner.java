@@ -75,7 +75,7 @@ public final class CommandRunner {
      * @param wallMillis the present time, which is later than {@code nowMillis} for the commands of a script or a
      *     transaction
      * @param mayAdd false if the storage is full
-     * @param homes null if {@link EarlyExpiries} stay
+     * @param homes null if {@link EarlyExpiries} get no mark
      */
     public record Attempt(
             CommandId id,
@@ -186,18 +186,16 @@ public final class CommandRunner {
                         isPending ? PendingPop.with(command, popRow.leaves().getFirst()) : command,
                         new Slot(
                                 state, edit, attempt.nowMillis, attempt.id, maxValueBytes, Slot.writerOf(attempt.own)));
-                early = attempt.homes == null
-                        ? EarlyExpiries.NONE
-                        : EarlyExpiries.of(state, edit, attempt.homes, ports.peers());
+                early = EarlyExpiries.of(state, edit, attempt.homes);
             }
             boolean changesNothing = reply instanceof Reply.Failed || edit.isEmpty();
             PopChanges pops =
                     reply instanceof Reply.Failed ? PopChanges.NONE : PopChanges.of(ports, command, edit, attempt.nowMillis);
-            Delta removal = changesNothing && !isPending && !early.areNone()
-                    ? new Change(command, state, new Edit(), attempt).stageRemoval(early, pops)
+            Delta endMark = changesNothing && !isPending && !early.areNone()
+                    ? pops.addTo(new Change(command, state, edit, attempt).writeOf(key, state.row()))
+                            .stageEndMark(early.markMillis())
                     : null;
-            if (command.verb().equals(Verbs.VERSION) && reply instanceof Reply.Bulk(Bytes seen)) {
-                Bytes version = removal == null ? seen : versionOf(key, attempt);
+            if (command.verb().equals(Verbs.VERSION) && reply instanceof Reply.Bulk(Bytes version)) {
                 long stamp = ports.rows().staging().stamps().of(key, attempt.id.high());
                 reply = Reply.of(version.concat(Bytes.wrap(Longs.toByteArray(stamp))));
             }
@@ -209,8 +207,8 @@ public final class CommandRunner {
                         .stageSmallDelete(requestId);
                 return Execution.staged(reply, Executed.Effect.NONE, delta, requestId);
             }
-            if (removal != null) {
-                return Execution.staged(reply, Executed.Effect.NONE, removal, "");
+            if (endMark != null) {
+                return Execution.staged(reply, Executed.Effect.NONE, endMark, "");
             } else if (changesNothing && !pops.areNone()) {
                 // Here too, the queue gets no event.
                 Key first = pops.records().firstEntry().getKey();
@@ -234,12 +232,6 @@ public final class CommandRunner {
             e.index.recount();
             ports.indexes().touched(e.index);
             throw beingCounted();
-        }
-    }
-
-    private Bytes versionOf(Key key, Attempt attempt) {
-        try (StoredKey state = open(key, attempt)) {
-            return state.version();
         }
     }
 
@@ -355,7 +347,7 @@ public final class CommandRunner {
         if (!index.isCounted()) {
             throw beingCounted();
         }
-        return new LargeCollection(ports, index, attempt.nowMillis);
+        return new LargeCollection(ports, index, index.hasExpiring() ? ports.row(key) : Row.EMPTY, attempt.nowMillis);
     }
 
     private static NotServedException beingCounted() {
@@ -434,20 +426,6 @@ public final class CommandRunner {
                     reply, existed && isGone() ? Executed.Effect.DELETED : Executed.Effect.CHANGED, delta, requestId);
         }
 
-        /**
-         * Stages only the removal of what has expired. It has no write id, since the command itself changes nothing.
-         */
-        Delta stageRemoval(EarlyExpiries early, PopChanges pops) {
-            KeyWrite write = pops.addTo(writeOf(key, state.row()));
-            write.recordAsExpiry();
-            early.plan(write, edit, state);
-            write.inline().as(ExpiryRole.KEEPS);
-            if (early.ofKey()) {
-                write.deleteEnded(state.kind() == null);
-            }
-            return write.stage("");
-        }
-
         private boolean isGone() {
             for (Leaf leaf : ports.row(key).liveAt(attempt.nowMillis).leaves()) {
                 Kind headed = LargeCollections.headOf(leaf);
@@ -502,7 +480,7 @@ public final class CommandRunner {
                     new KeyWrite.Writer(
                             attempt.own,
                             attempt.time.get(),
-                            attempt.nowMillis,
+                            EarlyExpiries.endMillis(before, attempt.nowMillis),
                             ownAttempt(),
                             attempt.mode.has(Requests.Execute.Option.MAY_LACK_EXPIRY)),
                     written,
@@ -523,7 +501,7 @@ public final class CommandRunner {
                 return write.stageSmallDelete(requestId);
             }
             if (!edit.clears()) {
-                early.plan(write, edit, state);
+                early.plan(write, state);
             }
             if (edit.kind() == Kind.LIST) {
                 fresh.writeBegins(ports.rows().lastIssued(attempt.own));

@@ -2,54 +2,29 @@ package io.dotkv.storage.collection;
 
 import com.google.common.collect.Iterables;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.EndMarks;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.Edit;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.types.ElementLeaves;
 import io.dotkv.kernel.types.LargeCollections;
-import io.dotkv.kernel.types.RowEdit;
-import io.dotkv.storage.replica.store.DueLeaves;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a command finds expired in its key, while the clock of another replica may not have reached that expiry. The
- * next home would show it again, so even a read removes it by a write. With clocks that agree, that concerns only the
- * first milliseconds after an expiry. Values that puts and updates have written are left alone.
+ * next home would show it again, so even a read writes an {@linkplain EndMarks end mark}. With clocks that agree, that
+ * concerns only the first milliseconds after an expiry.
  *
- * <p>Another region may have renewed what seems expired here. So with regions, a command removes only what it writes
- * over.
- *
- * @param ofKey whether the row of the key has such leaves
- * @param fields the rows of such fields, with their undeleted leaves
+ * @param keyMillis the last such expiry in the row of the key that no mark has ended yet; 0 for none
+ * @param fieldMillis the same for the fields
+ * @param rewritten the ended fields that the command writes anew
  */
-public record EarlyExpiries(boolean ofKey, List<Row> fields) {
+public record EarlyExpiries(long keyMillis, long fieldMillis, List<Bytes> rewritten) {
 
-    static final EarlyExpiries NONE = new EarlyExpiries(false, List.of());
-
-    /** One command removes so many fields beside those that it names. */
-    private static final int MAX_FIELDS = 1_000;
-
-    /** @param peerMillis gives a wall time that all possible homes have reached. It is rarely called */
-    public static boolean areIn(Row row, long nowMillis, LongSupplier peerMillis) {
-        boolean hasExpired = false;
-        for (int at = 0; at < row.leaves().size(); at++) {
-            hasExpired |= row.leaves().get(at).isExpiredAt(nowMillis);
-        }
-        if (!hasExpired) {
-            return false;
-        }
-        long reachedMillis = peerMillis.getAsLong();
-        if (Iterables.all(row.leaves(), leaf -> leaf.isExpiredAt(reachedMillis) || !leaf.isExpiredAt(nowMillis))) {
-            return false;
-        }
-        DueLeaves due = new DueLeaves(row);
-        List<Leaf> early = new ArrayList<>(due.endedAt(nowMillis));
-        early.removeAll(due.endedAt(reachedMillis));
-        return Iterables.any(early, leaf -> !leaf.role().isOwn());
-    }
+    private static final EarlyExpiries NONE = new EarlyExpiries(0, 0, List.of());
 
     /**
      * What a command knows of the other homes.
@@ -66,61 +41,91 @@ public record EarlyExpiries(boolean ofKey, List<Row> fields) {
         }
     }
 
+    /** @param peerMillis gives a wall time that all possible homes have reached. It is rarely called */
+    public static boolean areIn(Row row, long nowMillis, LongSupplier peerMillis) {
+        return lastIn(row, nowMillis, peerMillis) != 0;
+    }
+
+    private static long lastIn(Row row, long nowMillis, LongSupplier peerMillis) {
+        boolean hasExpired = false;
+        for (int at = 0; at < row.leaves().size(); at++) {
+            hasExpired |= row.leaves().get(at).isExpiredAt(nowMillis);
+        }
+        long last = 0;
+        if (hasExpired) {
+            for (Leaf leaf : row.liveAt(peerMillis.getAsLong()).leaves()) {
+                if (leaf.isExpiredAt(nowMillis) && EndMarks.mayEnd(leaf, row)) {
+                    last = Math.max(last, leaf.expiresMillis());
+                }
+            }
+        }
+        return last;
+    }
+
     /**
      * Looks at a key on which a command has just made an edit.
      *
-     * @throws MustWriteException if the command has something to remove, and may not write
+     * @param homes null if the command writes no mark
+     * @throws MustWriteException if the command needs a mark, and may not write
      */
-    static EarlyExpiries of(StoredKey state, Edit edit, OtherHomes homes, CollectionPorts.Peers peers) {
+    static EarlyExpiries of(StoredKey state, Edit edit, @Nullable OtherHomes homes) {
         if (!state.isRead()) {
             return NONE;
         }
+        LongSupplier reached = homes == null ? state::nowMillis : homes.reachedMillis;
+        long keyMillis = homes == null ? 0 : lastIn(state.row(), state.nowMillis(), reached);
         LargeCollection hash = LargeCollections.hasHead(state.row())
                         && Iterables.any(state.live(), leaf -> LargeCollections.headOf(leaf) == Kind.HASH)
                 ? state.collection(Kind.HASH).rows()
                 : null;
-        List<Row> fields =
-                hash == null ? List.of() : hash.expiredSince(homes.reachedMillis, peers.hasFar() ? 0 : MAX_FIELDS);
-        if (!fields.isEmpty() && peers.hasFar()) {
-            fields = fields.stream()
-                    .filter(field -> edit.elements().containsKey(nameOf(field)))
-                    .toList();
+        EarlyExpiries early = keyMillis == 0 ? NONE : new EarlyExpiries(keyMillis, 0, List.of());
+        if (hash != null && hash.index().hasExpiring()) {
+            long reachedMillis = Math.min(reached.getAsLong(), state.nowMillis());
+            early = new EarlyExpiries(
+                    keyMillis,
+                    hash.lastUnmarkedAfter(reachedMillis),
+                    edit.elements().sequencedKeySet().stream()
+                            .filter(name -> edit.kind() == Kind.HASH && hash.hasEndedEarly(name, reachedMillis))
+                            .toList());
         }
-        boolean ofKey = areIn(state.row(), state.nowMillis(), homes.reachedMillis) && !peers.hasFar();
-        if (!ofKey && fields.isEmpty()) {
-            return NONE;
-        } else if (!homes.mayWrite) {
+        if (!early.areNone() && homes != null && !homes.mayWrite) {
             throw new MustWriteException();
         }
-        return new EarlyExpiries(ofKey, fields);
+        return early;
     }
 
-    private static Bytes nameOf(Row field) {
-        return ElementLeaves.nameOf(field.leaves().getFirst());
+    /** The time by which a write deletes the ended leaves of a key's row. It is later than now if a mark says so. */
+    static long endMillis(Row row, long nowMillis) {
+        if (EndMarks.in(row, nowMillis).areNone()) {
+            return nowMillis;
+        }
+        Row live = row.liveAt(nowMillis);
+        return row.shown().leaves().stream()
+                .filter(leaf -> live.leaf(leaf.dot()).isEmpty())
+                .mapToLong(Leaf::expiresMillis)
+                .reduce(nowMillis, Math::max);
+    }
+
+    /** Up to which time a command that changes nothing has to mark expiries; 0 if it needs no mark. */
+    long markMillis() {
+        return Math.max(keyMillis, fieldMillis);
     }
 
     boolean areNone() {
-        return !ofKey && fields.isEmpty();
+        return markMillis() == 0;
     }
 
-    /**
-     * Adds the removals to a write, before its edit is planned. That plan deletes the ended leaves of the key's row.
-     */
-    void plan(KeyWrite write, Edit edit, StoredKey state) {
-        for (Row field : fields) {
-            Bytes name = nameOf(field);
-            RowEdit row = write.element(Kind.HASH, name);
-            row.remove(_ -> true);
-            if (!edit.elements().containsKey(name)) {
-                row.endMark(state.nowMillis());
-            }
-            Row stored = new Row(write.leavesOf(Kind.HASH, name), field.context());
+    /** Begins a write, before its edit is planned. That plan deletes the ended leaves of the key's row. */
+    void plan(KeyWrite write, StoredKey state) {
+        for (Bytes name : rewritten) {
+            write.element(Kind.HASH, name).remove(_ -> true);
+            Row stored = new Row(write.leavesOf(Kind.HASH, name), state.row().context());
             if (Iterables.any(state.row().leaves(), leaf -> ElementLeaves.hasLost(leaf, stored))) {
                 write.inline().remove(leaf -> ElementLeaves.hasLost(leaf, stored));
             }
         }
-        if (ofKey && edit.isEmpty()) {
-            write.inline().endMark(state.nowMillis());
+        if (fieldMillis != 0) {
+            write.endMark(fieldMillis);
         }
     }
 }

@@ -90,7 +90,6 @@ final class KeyWrite {
     private final LinkedHashMap<Key, Part> elements = new LinkedHashMap<>();
     private Function<Key, @Nullable Row> known = _ -> null;
     private boolean replacesAll;
-    private boolean isExpiry;
 
     /** The expired leaves and outdated expiry marks that {@link #deleteEnded} has found. The write removes them too. */
     private DotSet ended = DotSet.EMPTY;
@@ -209,9 +208,34 @@ final class KeyWrite {
         }
     }
 
-    /** Makes the history of the key show this write as an expiry. */
-    void recordAsExpiry() {
-        isExpiry = true;
+    /** Adds an end mark for the expiries up to a time. It takes over the marks whose time has passed here. */
+    void endMark(long millis) {
+        DotSet seen = ports.rows().clock().union(main.before.context());
+        long lastMillis = main.before.leaves().stream()
+                .filter(leaf -> Marks.isEnd(leaf) && leaf.isExpiredAt(writer.nowMillis))
+                .mapToLong(Leaf::expiresMillis)
+                .reduce(millis, Math::max);
+        main.edit.endMark(seen, lastMillis);
+    }
+
+    /**
+     * Stages an end mark as the only change of the key. It has no write id and no record in the history.
+     * Its time is not before the expiry, so that later writes begin a new life of the key.
+     */
+    Delta stageEndMark(long millis) {
+        List<Delta> parts = new ArrayList<>();
+        elements.sequencedValues().forEach(pop -> stagePart(pop, "", parts));
+        endMark(millis);
+        HybridTime time = timeOf(main).max(HybridTime.ofMillis(millis));
+        try {
+            Delta delta = main.edit
+                    .draft(main.key, main.before.fill(ports.rows().clock()), firstEvent(), time, writer.nowMillis)
+                    .delta(DotSet.EMPTY);
+            ports.rows().join(delta, main.before);
+            return delta.withParts(parts);
+        } catch (ImpossibleChangeException e) {
+            throw new IllegalStateException("a mark can always be written", e);
+        }
     }
 
     /** Whether the replica has applied all these events. */
@@ -495,7 +519,7 @@ final class KeyWrite {
     }
 
     private Delta join(Part part, Delta write, @Nullable WriteId name) {
-        Delta delta = ports.history().record(write, part.before, writer.time.millis(), isExpiry);
+        Delta delta = ports.history().record(write, part.before, writer.time.millis(), false);
         ports.rows().join(delta, part.before, name);
         return delta;
     }

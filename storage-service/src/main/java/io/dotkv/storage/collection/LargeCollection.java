@@ -3,6 +3,8 @@ package io.dotkv.storage.collection;
 import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.Iterators;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.EndMarks;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
@@ -12,6 +14,7 @@ import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.collections.Range;
 import io.dotkv.kernel.collections.Scores;
 import io.dotkv.kernel.types.ElementLeaves;
+import io.dotkv.kernel.types.LargeCollections;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.store.NotServedException;
 import java.util.ArrayList;
@@ -21,7 +24,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiFunction;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +44,13 @@ final class LargeCollection implements AutoCloseable {
     private final ElementIndex index;
     private final Kind kind;
     private final long nowMillis;
+
+    /** The end marks of a hash that are ahead of {@link #nowMillis}. They end only the fields that they have seen. */
+    private final EndMarks ends;
+
+    /** All fields that expire up to this time have an end mark. */
+    private final long markedMillis;
+
     private final List<Overlay.Walk> walks = new ArrayList<>(0);
     private final LinkedHashMap<Key, Row> known = new LinkedHashMap<>();
     private long knownBytes;
@@ -53,11 +62,28 @@ final class LargeCollection implements AutoCloseable {
      */
     record Found(Bytes place, Supplier<Element> element) {}
 
-    LargeCollection(CollectionPorts ports, ElementIndex index, long nowMillis) {
+    /** @param ofKey the row of the key; it may be empty unless some fields have an expiry */
+    LargeCollection(CollectionPorts ports, ElementIndex index, Row ofKey, long nowMillis) {
         this.ports = ports;
         this.index = index;
         this.kind = index.keys().kind();
-        this.nowMillis = nowMillis;
+        this.markedMillis = markedMillis(ofKey);
+        this.nowMillis = Math.max(nowMillis, markedMillis);
+        this.ends = EndMarks.in(ofKey, this.nowMillis);
+    }
+
+    /** Each change of a field writes a head. So a mark has seen all fields unless a later write has left a head. */
+    private static long markedMillis(Row ofKey) {
+        long last = 0;
+        for (Leaf mark : EndMarks.in(ofKey, 0).marks()) {
+            DotSet seen = EndMarks.clockOf(mark);
+            boolean hasSeenAll = LargeCollections.heads(ofKey, Kind.HASH).stream()
+                    .allMatch(head -> seen.contains(head.dot())
+                            || (head.time().equals(mark.time())
+                                    && head.dot().actor().equals(mark.dot().actor())));
+            last = hasSeenAll ? Math.max(last, mark.expiresMillis()) : last;
+        }
+        return last;
     }
 
     ElementIndex index() {
@@ -65,41 +91,57 @@ final class LargeCollection implements AutoCloseable {
     }
 
     long size() {
-        return index.sizeAt(nowMillis);
+        return ends.areNone() ? index.sizeAt(nowMillis) : index.sizeAt(ends.lastMillis()) + spared(Long.MAX_VALUE);
     }
 
     boolean isEmpty() {
         if (isEmpty == null) {
-            isEmpty = index.isEmptyAt(nowMillis);
+            isEmpty = ends.areNone() ? index.isEmptyAt(nowMillis) : index.isEmptyAt(ends.lastMillis()) && spared(1) == 0;
         }
         return isEmpty;
     }
 
-    /**
-     * The fields that have expired after a time: those that the command has read by name, and up to {@code limit}
-     * others. Each row has only its undeleted leaves.
-     */
-    List<Row> expiredSince(LongSupplier since, int limit) {
-        long sinceMillis = index.hasExpiring() ? since.getAsLong() : Long.MAX_VALUE;
-        if (sinceMillis >= nowMillis) {
-            return List.of();
-        }
-        LinkedHashMap<Key, Row> rows = new LinkedHashMap<>(known);
-        Range between = new Range(FieldExpiry.boundAt(sinceMillis), FieldExpiry.boundAt(nowMillis));
-        try (Overlay.Walk walk = index.walkOrder(between, false)) {
-            long bytes = 0;
-            for (int left = limit; left > 0 && bytes < KNOWN_BYTES && walk.hasNext(); left--) {
-                bytes += rows.computeIfAbsent(index.rowKey(walk.next().value()), ports::row)
-                        .weightBytes();
+    /** Counts the live fields that expire up to the last end mark, as far as a limit. */
+    private long spared(long limit) {
+        long count = 0;
+        try (Overlay.Walk walk = index.walkOrder(expiring(nowMillis, ends.lastMillis()), false)) {
+            while (count < limit && walk.hasNext()) {
+                ports.indexes().step();
+                count += live(ports.row(index.rowKey(walk.next().value()))).isEmpty() ? 0 : 1;
             }
         }
-        return rows.sequencedValues().stream()
-                .map(row -> new Row(index.undeleted(row), row.context()))
-                .filter(row -> {
-                    long millis = FieldExpiry.millisOf(kind, row.leaves());
-                    return millis > sinceMillis && millis <= nowMillis;
-                })
-                .toList();
+        return count;
+    }
+
+    /** The last expiry of a field between a time and now, if it may lack an end mark; otherwise 0. */
+    long lastUnmarkedAfter(long millis) {
+        long sinceMillis = Math.max(millis, markedMillis);
+        if (sinceMillis >= nowMillis) {
+            return 0;
+        }
+        try (Overlay.Walk walk = index.walkOrder(expiring(sinceMillis, nowMillis), true)) {
+            return walk.hasNext() ? expiryOf(ports.row(index.rowKey(walk.next().value()))) : 0;
+        }
+    }
+
+    /**
+     * Whether a field has ended, but the times of a new write may not tell that: the expiry is after {@code millis}, or
+     * a clock that was ahead has dated the field after its expiry.
+     */
+    boolean hasEndedEarly(Bytes name, long millis) {
+        Row row = row(name);
+        long expiry = expiryOf(row);
+        return expiry != 0
+                && (expiry > millis || expiry <= Leaf.newestTime(row.leaves()).millis())
+                && live(row).isEmpty();
+    }
+
+    private long expiryOf(Row field) {
+        return FieldExpiry.millisOf(kind, index.undeleted(field));
+    }
+
+    private static Range expiring(long afterMillis, long lastMillis) {
+        return new Range(FieldExpiry.boundAt(afterMillis), FieldExpiry.boundAt(lastMillis));
     }
 
     /** The live leaves in the row of an element. */
@@ -142,7 +184,7 @@ final class LargeCollection implements AutoCloseable {
     }
 
     List<Leaf> live(Row row) {
-        List<Leaf> undeleted = index.undeleted(row);
+        List<Leaf> undeleted = ends.remaining(index.undeleted(row), row);
         return (undeleted.equals(row.leaves()) ? row : new Row(undeleted, row.context()))
                 .liveAt(nowMillis)
                 .leaves();

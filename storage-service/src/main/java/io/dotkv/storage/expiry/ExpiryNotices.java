@@ -3,7 +3,6 @@ package io.dotkv.storage.expiry;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
-import io.dotkv.kernel.Marks;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.kernel.collections.Kind;
@@ -56,9 +55,6 @@ public final class ExpiryNotices implements Staging.Preview {
     /** The time and the hash of the last fields that were told. Fields that expire together are told once. */
     private @Nullable Mark toldFields;
 
-    /** The hash whose expired fields the present write removes. The row of its key follows. */
-    private @Nullable Key shrinkingHash;
-
     ExpiryNotices(CollectionPorts ports, ExpiryIndex index, View view, EngineKeys keys) {
         this.ports = ports;
         this.index = index;
@@ -80,7 +76,6 @@ public final class ExpiryNotices implements Staging.Preview {
     /** Tells of the keys among so many marks, and keeps the listener until the next call. Returns how many it read. */
     public int tell(long wallMillis, int limit, ExpiryListener expiries, RowListener changes) {
         listener = expiries;
-        shrinkingHash = null;
         long endMillis = ExpiryIndex.dueMillis(wallMillis) + 1;
         int read = 0;
         if (unreadMillis != 0 && unreadMillis < endMillis && index.mayHaveMarkUpTo(endMillis - 1)) {
@@ -130,23 +125,10 @@ public final class ExpiryNotices implements Staging.Preview {
         }
         Row after = stored.shown();
         try {
-            Row storedBefore = before != null ? before : unreadRow(key, summary);
-            Row old = storedBefore.shown();
-            long endMillis = newEndMillis(storedBefore, stored);
-            if (key.equals(shrinkingHash)) {
-                shrinkingHash = null;
-                if (after.leaves().isEmpty()) {
-                    listener.expired(key.bytes(), false, Expiry.EMPTIED_HASH);
-                }
-            }
+            Row old = (before != null ? before : unreadRow(key, summary)).shown();
             for (Mark mark : marksOf(key, old)) {
                 if (!isRead(mark) && isReplacedAfterItsEnd(old, after, expiryOf(mark))) {
                     var _ = tellEnd(mark, old);
-                } else if (!isRead(mark)
-                        && expiryOf(mark) <= endMillis
-                        && hasEndedAt(old, expiryOf(mark))
-                        && tellEnd(mark, old)) {
-                    shrinkingHash = ElementRows.ownerOf(key);
                 }
             }
             for (Mark mark : marksOf(key, after)) {
@@ -157,15 +139,6 @@ public final class ExpiryNotices implements Staging.Preview {
         } catch (DamagedRowException e) {
             // The sweep reports it.
         }
-    }
-
-    /** The time up to which a change has removed leaves because they had expired at the home; 0 for other changes. */
-    private static long newEndMillis(Row before, Row after) {
-        return after.leaves().stream()
-                .filter(leaf -> Marks.isEnd(leaf) && before.leaf(leaf.dot()).isEmpty())
-                .mapToLong(Leaf::expiresMillis)
-                .max()
-                .orElse(0);
     }
 
     /** Stages the marks for the fields of the strict hashes that a batch changes. */

@@ -121,14 +121,14 @@ class ExpiryNoticesTest {
         "hset a 1; hsetex px 500 fields 2 b 1 c 1; 600; hlen, FIELDS",
         "hset a 1; hsetex px 500 fields 2 b 1 c 1; 600; hset d 1, FIELDS"
     })
-    void anExpiryThatACommandHasRemovedIsToldOnce(String steps, String expected) {
+    void anExpiryThatACommandHasMarkedIsToldOnce(String steps, String expected) {
         replicas.aheadMillis = 5_000;
         onlyWhatHasExpiredIsTold(steps, expected);
     }
 
     @ParameterizedTest
     @CsvSource({"hlen", "look; hlen"})
-    void aHashWhoseLastFieldsACommandHasRemovedIsToldOnce(String steps) {
+    void aHashWhoseLastFieldsACommandHasMarkedIsToldOnce(String steps) {
         replicas.aheadMillis = 5_000;
         run("hsetex px 500 fields 2 b 1 c 1; 600; " + steps + "; look");
 

@@ -62,6 +62,7 @@ public final class Resets {
             LeafKind kind = LeafKind.of(leaf);
             if (kind.isRecord()
                     || kind == LeafKind.EXPIRY_MARK
+                    || kind == LeafKind.END_MARK
                     || (needsRecord(leaf, own, concurrency) && write.context().contains(leaf.dot()))) {
                 return new Resets(write, before.leaves()).complete(concurrency, wallMillis);
             }
@@ -73,7 +74,7 @@ public final class Resets {
         return switch (LeafKind.of(leaf)) {
             case SHARE -> concurrency.mayContinue(leaf.dot(), own);
             case VALUE, HEADER -> concurrency.mayHaveLoser(leaf, own) && competes(leaf);
-            case SURPLUS_CANCEL, RESET_CANCEL, EXPIRY_MARK, REMOVAL_MARK -> false;
+            case SURPLUS_CANCEL, RESET_CANCEL, EXPIRY_MARK, END_MARK, REMOVAL_MARK -> false;
             case HEAD, CLEAR_MARK, DEADLINE, SWEPT_MARK, PAGE -> false;
         };
     }
@@ -151,7 +152,7 @@ public final class Resets {
      */
     private boolean isObsolete(Leaf leaf) {
         return switch (LeafKind.of(leaf)) {
-            case EXPIRY_MARK ->
+            case EXPIRY_MARK, END_MARK ->
                 after.stream().allMatch(other -> LeafKind.of(other).describesOthers());
             case REMOVAL_MARK -> isMarkObsolete(leaf);
             case RESET_CANCEL -> isResetObsolete(leaf);

@@ -3,6 +3,7 @@ package io.dotkv.kernel.types;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.EndMarks;
 import io.dotkv.kernel.ExpiryRole;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
@@ -175,11 +176,13 @@ public final class RowEdit {
         });
     }
 
-    /** Adds a mark which says that this write removes leaves because they have expired by this time. */
-    public void endMark(long wallMillis) {
-        add(wallMillis, draft -> {
+    /** Adds an {@linkplain EndMarks end mark}, in place of those that end nothing else. */
+    public void endMark(DotSet clock, long lastMillis) {
+        ExactContext covered = ExactContext.shown(
+                leaf -> Marks.isEnd(leaf) && leaf.isExpiredAt(lastMillis) && clock.containsAll(EndMarks.clockOf(leaf)));
+        add(lastMillis, draft -> {
             draft.role(ExpiryRole.OWN);
-            draft.write(Marks.EXPIRY, Bytes.EMPTY, ExactContext.shown(_ -> false));
+            draft.write(EndMarks.PATH, EndMarks.payloadOf(clock), covered);
         });
     }
 

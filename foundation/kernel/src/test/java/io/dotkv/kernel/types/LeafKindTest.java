@@ -71,6 +71,7 @@ class LeafKindTest {
             case SURPLUS_CANCEL -> shares().stream().map(LeafKindTest::surplus).toList();
             case RESET_CANCEL -> shares().stream().map(LeafKindTest::reset).toList();
             case EXPIRY_MARK -> List.of(written(edit -> edit.expiryMark(5000)));
+            case END_MARK -> List.of(written(edit -> edit.endMark(CLOCK, 5000)));
             case REMOVAL_MARK ->
                 values().stream().map(value -> Marks.removalOf(value, LATER, 1)).toList();
             case HEAD ->

@@ -3,6 +3,7 @@ package io.dotkv.storage.replica.pull;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.EndMarks;
 import io.dotkv.kernel.ExpiryRole;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
@@ -64,12 +65,13 @@ public final class BackupRows {
     public List<KeyedRow> of(Key key, Row row) throws DamagedRowException {
         ElementRows rows = ElementRows.of(key);
         if (rows == null) {
-            Row whole = withWholeStrings(key, row);
+            Row whole = withWholeStrings(key, withoutEndMarks(row));
             return inPlace(key, LargeCollections.hasHead(whole) ? saved(key, whole) : whole);
         }
         List<KeyedRow> saved = new ArrayList<>(1);
         if (!rows.equals(collection)) {
-            Row owner = saved(rows.owner(), withWholeStrings(rows.owner(), store.row(view, rows.owner())));
+            Row stored = withoutEndMarks(store.row(view, rows.owner()));
+            Row owner = saved(rows.owner(), withWholeStrings(rows.owner(), stored));
             if (LargeCollections.hasHead(owner)
                     && (collection == null || !collection.owner().equals(rows.owner()))) {
                 saved.add(new KeyedRow(new Key(ElementRows.prefixOf(rows.owner())), owner));
@@ -82,6 +84,13 @@ public final class BackupRows {
             saved.add(new KeyedRow(key, withMarks(element.leaves(), row)));
         }
         return saved;
+    }
+
+    /** A backup has the expiries alone, which every release can read. */
+    private static Row withoutEndMarks(Row row) {
+        return EndMarks.in(row, 0).areNone()
+                ? row
+                : new Row(row.leaves().stream().filter(leaf -> !Marks.isEnd(leaf)).toList(), row.context());
     }
 
     /** The headers and pages that it leaves out become marks, whose dots tell an incremental backup of a change. */

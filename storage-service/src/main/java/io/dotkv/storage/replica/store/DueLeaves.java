@@ -95,7 +95,7 @@ public final class DueLeaves {
                 case RESET_CANCEL -> isUnexpired || Cancels.isInForce(leaf, live.leaves()) || !isOver.test(leaf);
                 case SURPLUS_CANCEL -> shownAs(leaf) == null ? isUnexpired : isLive;
                 case EXPIRY_MARK -> isUnexpired && !live.leaves().isEmpty();
-                case REMOVAL_MARK -> isUnexpired;
+                case END_MARK, REMOVAL_MARK -> isUnexpired;
                 case VALUE, SHARE, HEAD, CLEAR_MARK, DEADLINE, SWEPT_MARK, HEADER, PAGE -> isLive;
             };
             if (stays) {
