@@ -20,6 +20,11 @@ public record KeyList(
     /**
      * @param key the name in its database
      * @param kinds its Redis types; empty if Redis commands cannot see it
+     * @param mayHaveExpired whether the key is so near its expiry, or past it, that its home has to be asked
      */
-    public record ListedKey(Bytes key, Set<Kind> kinds) {}
+    public record ListedKey(Bytes key, Set<Kind> kinds, boolean mayHaveExpired) {
+        public ListedKey(Bytes key, Set<Kind> kinds) {
+            this(key, kinds, false);
+        }
+    }
 }

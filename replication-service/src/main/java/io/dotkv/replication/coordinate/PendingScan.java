@@ -2,6 +2,7 @@ package io.dotkv.replication.coordinate;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.collections.Kind;
@@ -55,6 +56,9 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
 
     /** Each string in element rows costs further round trips, so a page has no more of them. */
     private static final int MAX_STRINGS = 32;
+
+    /** A listing allows for a clock that is so far behind that of a home. */
+    private static final long NEAR_EXPIRY_MILLIS = 10_000;
 
     private final Operation.Scan scan;
     private final Function<Operation.Read, CompletionStage<Result<JoinedRow>>> wholeRows;
@@ -289,7 +293,12 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
         List<KeyList.ListedKey> keys = new ArrayList<>(page.rows().size());
         for (KeyedRow keyed : page.rows()) {
             Set<Kind> kinds = KeyKinds.of(keyed.key(), keyed.row(), wallMillis);
-            if (!kinds.isEmpty()
+            if (KeyKinds.expiresBy(keyed.key(), keyed.row(), wallMillis + NEAR_EXPIRY_MILLIS) && hasHome(keyed.key())) {
+                keys.add(new KeyList.ListedKey(
+                        DatabaseKeys.nameOf(keyed.key()),
+                        kinds.isEmpty() ? KeyKinds.of(keyed.key(), keyed.row(), 0) : kinds,
+                        true));
+            } else if (!kinds.isEmpty()
                     || !keyed.row().liveAt(wallMillis).leaves().stream().allMatch(PageLeaves::isHead)) {
                 keys.add(new KeyList.ListedKey(DatabaseKeys.nameOf(keyed.key()), kinds));
             }
@@ -297,6 +306,10 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
         Optional<KeyPlace> next =
                 page.after().map(end -> walk != null ? walk.placeBehind(end) : new KeyPlace(end.bytes(), false));
         return new KeyList(keys, walk != null ? walk.counted() : 0, next.orElse(null));
+    }
+
+    private boolean hasHome(Key key) {
+        return topology.supports(Feature.BATCHES) && topology.hasEpochs(topology.partitionOf(key), scan.level());
     }
 
     private synchronized boolean holdString(long bytes) {

@@ -95,14 +95,7 @@ public final class Homes {
 
     /** Whether commands at this level run in epochs. A partition with a single replica has one home anyway. */
     public static boolean areFenced(Topology topology, PartitionId partition, Consistency level) {
-        if (topology.all().size() == 1
-                || !topology.needsQuorum(level)
-                || (topology.hasRegions() && !topology.isLocal(level))) {
-            return false;
-        }
-        int readers = topology.ranked(partition, level).size();
-        return readers > 1
-                || (readers == 1 && topology.layout().placementOf(partition).isMoving());
+        return topology.hasEpochs(partition, level);
     }
 
     /** The home to which commands may be sent now; null if they have to {@link #await} one. */

@@ -237,6 +237,15 @@ public final class Topology {
         return format;
     }
 
+    /** Whether the commands of a partition run under epochs at this level. */
+    public boolean hasEpochs(PartitionId partition, Consistency level) {
+        if (all().size() == 1 || !needsQuorum(level) || (hasRegions() && !isLocal(level))) {
+            return false;
+        }
+        int readers = ranked(partition, level).size();
+        return readers > 1 || (readers == 1 && layout().placementOf(partition).isMoving());
+    }
+
     public Agreement agreement() {
         return agreement;
     }

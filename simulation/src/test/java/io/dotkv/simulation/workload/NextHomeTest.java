@@ -53,6 +53,79 @@ class NextHomeTest {
     }
 
     @Test
+    void whatWasShownAsExpiredStaysSoInARegion() {
+        start(SimulatedCluster.ofRegions("eu=3,us=1"), "eu3");
+        run("eu1", "SET a 1 EX 100;HSETEX h EX 100 FIELDS 1 f 1;SET unseen 1 EX 100");
+        c.node("eu1").machine().clock().jump(200_000);
+
+        assertThat(run("eu2", "EXISTS a h")).isEqualTo("0");
+        c.node("eu1").kill();
+        c.pass(3 * SECOND);
+
+        assertThat(run("eu2", "EXISTS a h")).isEqualTo("0");
+        assertThat(run("eu2", "DEL unseen")).isEqualTo("1");
+        c.node("eu1").machine().clock().jump(-200_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"KEYS a", "SCAN 0 MATCH a", "MULTI;KEYS a;EXEC", "MULTI;EXISTS a;KEYS a;EXEC"})
+    void whatAListingHasLeftOutStaysExpired(String listing) {
+        start(SimulatedCluster.of(3), "n3");
+        run("n1", "SET a 1 EX 8");
+        assertThat(run("n1", listing)).isEqualTo("a");
+        c.node("n1").machine().clock().jump(9_000);
+
+        assertThat(run("n1", listing)).isNotEqualTo("a");
+        c.node("n1").kill();
+        c.pass(2 * SECOND);
+
+        assertThat(run("n2", "DBSIZE")).isEqualTo("0");
+        assertThat(run("n2", "EXISTS a")).isEqualTo("0");
+        c.node("n1").machine().clock().jump(-9_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"n1", "n2"})
+    void aListingAtANodeWithAWrongClockEndsNoKey(String node) {
+        start(SimulatedCluster.of(3), "n3");
+        run(node, "SET a 1 EX 100");
+        c.node(node).machine().clock().jump(200_000);
+
+        assertThat(run(node, "KEYS *")).isEqualTo("a");
+
+        c.node(node).machine().clock().jump(-200_000);
+        assertThat(run(node, "DEL a")).isEqualTo("1");
+    }
+
+    @Test
+    void aNodeWithASlowClockListsNoKeyThatHasExpiredAtTheHome() {
+        start(SimulatedCluster.of(3), "n3");
+        run("n1", "SET a 1 EX 1");
+        c.pass(2 * SECOND);
+        assertThat(run("n2", "EXISTS a")).isEqualTo("0");
+        c.node("n2").machine().clock().jump(-5_000);
+
+        assertThat(run("n2", "DBSIZE")).isEqualTo("0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"n1", "n2"})
+    void aFlushAtANodeWithAFastClockLeavesNoKey(String node) {
+        start(SimulatedCluster.of(3), "n3");
+        run(node, "SET a 1 EX 100");
+        // So many bytes of keys are listed by pages.
+        List<String> others = JOBS.stream().map(job -> job + "k".repeat(900)).toList();
+        c.commanded(others.toArray(String[]::new));
+        run(node, "MSET " + String.join(" 1 ", others) + " 1");
+        c.node(node).machine().clock().jump(200_000);
+
+        run(node, "FLUSHDB");
+
+        c.node(node).machine().clock().jump(-200_000);
+        assertThat(run(node, "EXISTS a")).isEqualTo("0");
+    }
+
+    @Test
     void withClocksThatAgreeAReadOfAnExpiredKeyWritesNothing() {
         start(SimulatedCluster.of(3), "n3");
         run("n1", "SET a 1 PX 100");
@@ -60,7 +133,7 @@ class NextHomeTest {
 
         assertThat(run("n1", "GET a")).isEqualTo(PipelineAnswer.NIL);
 
-        assertThat(c.node("n1").row("a").shown().leaves()).hasSize(1);
+        assertThat(c.node("n1").row("a").leaves()).hasSize(1);
     }
 
     @Test

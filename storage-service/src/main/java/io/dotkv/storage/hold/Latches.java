@@ -81,7 +81,7 @@ public final class Latches {
     }
 
     /** Takes no lock while the replica has no latches. */
-    boolean isHeld(Key key) {
+    public boolean isHeld(Key key) {
         if (!isAnyHeld) {
             return false;
         }

@@ -222,6 +222,14 @@ public final class PeerProgress implements CollectionPorts.Peers {
         return Math.max(0, reached);
     }
 
+    /** The wall time of the peer whose clock is furthest ahead; empty until one has reported its time. */
+    public synchronized OptionalLong furthestMillis(long nowNanos) {
+        return peers.values().stream()
+                .flatMapToLong(peer -> peer.offsetMillis.stream())
+                .map(offset -> offset + Math.floorDiv(nowNanos, MILLI_NANOS))
+                .max();
+    }
+
     /** Whether a peer has reported anything since this was last asked. */
     synchronized boolean takeReport() {
         boolean had = hasReport;

@@ -42,11 +42,17 @@ public final class Verbs {
     public static final Verb VERSION =
             Verb.inspector(".version", 2, (_, slot) -> Reply.of(slot.state().version()));
 
+    /**
+     * Tells a listing whether a key near its expiry still exists. Unlike {@code EXISTS}, it waits for no latch, and a
+     * home does not go by a clock that is far ahead of all others.
+     */
+    public static final Verb LISTED = Verb.inspector(".listed", 2, (_, slot) -> Reply.of(slot.exists()));
+
     private static final LinkedHashMap<String, Verb> BY_NAME = new LinkedHashMap<>();
 
     static {
         Stream.of(
-                        List.of(VERSION),
+                        List.of(VERSION, LISTED),
                         TransferVerbs.ALL,
                         KeyVerbs.ALL,
                         StringVerbs.ALL,
@@ -140,7 +146,8 @@ public final class Verbs {
 
     /** The features of the verbs that the last release lacks, by name. */
     private static final Map<String, Feature> NEW_VERBS =
-            Map.of(".poptake", Feature.BATCHES, ".popdone", Feature.BATCHES, ".popundo", Feature.BATCHES);
+            Map.of(".listed", Feature.BATCHES,
+            ".poptake", Feature.BATCHES, ".popdone", Feature.BATCHES, ".popundo", Feature.BATCHES);
 
     private Verbs() {}
 

@@ -40,6 +40,17 @@ public final class KeyKinds {
         return kinds;
     }
 
+    /** Whether a key exists for some clocks, but commands have let it expire by this time. */
+    public static boolean expiresBy(Key stored, Row row, long wallMillis) {
+        for (Leaf leaf : row.leaves()) {
+            if (leaf.isExpiredAt(wallMillis) && !leaf.role().isOwn()) {
+                return of(stored, row, wallMillis).isEmpty()
+                        && !of(stored, row, 0).isEmpty();
+            }
+        }
+        return false;
+    }
+
     private static boolean isString(Leaf leaf) {
         return leaf.path().isEmpty() || PageLeaves.isHeader(leaf);
     }

@@ -1,12 +1,18 @@
 package io.dotkv.redis.keys;
 
+import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
+import io.dotkv.commands.Executed;
+import io.dotkv.commands.Reply;
 import io.dotkv.commands.verbs.MemoryValue;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
+import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.redis.cluster.SlotSet;
+import io.dotkv.redis.database.Database;
 import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.database.KeyNames;
 import io.dotkv.redis.database.Requester;
@@ -25,6 +31,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -228,7 +235,42 @@ record KeyListing(Session session, int database, Bytes prefix, SlotSet slots) {
                     ScanRange.ALL,
                     true,
                     new KeyQuery(at, listing.slots.isAll() ? null : listing.slots::has, use == PageUse.COUNT));
-            return session.execute(scan).thenApply(Errors::orThrow).thenAccept(page -> take(page.listed()));
+            return session.execute(scan)
+                    .thenApply(Errors::orThrow)
+                    .thenCompose(page -> withoutExpired(page.listed()))
+                    .thenAccept(this::take);
+        }
+
+        /** Asks the homes about the keys that may have expired. A delete needs no answer. */
+        private CompletionStage<KeyList> withoutExpired(KeyList page) {
+            List<Command> questions = page.keys().stream()
+                    .filter(each -> each.mayHaveExpired() && use != PageUse.DELETE && listing.slots.hasKey(each.key()))
+                    .map(each -> Command.of(Verbs.LISTED, new Key(each.key())))
+                    .toList();
+            if (questions.isEmpty()) {
+                return CompletableFuture.completedFuture(page);
+            }
+            Database database = session.databases().get(listing.database);
+            Set<Bytes> expired = new HashSet<>();
+            int[] next = {0};
+            return Requester.repeat(() -> database.run(
+                                    session.caller(),
+                                    questions.subList(next[0], Database.endOfCall(questions, next[0])))
+                            .thenApply(answers -> {
+                                for (Executed answer : answers) {
+                                    Bytes name = questions.get(next[0]++).key().bytes();
+                                    if (Errors.orThrow(answer.reply()).equals(Reply.of(false))) {
+                                        expired.add(name);
+                                    }
+                                }
+                                return next[0] < questions.size();
+                            }))
+                    .thenApply(_ -> new KeyList(
+                            page.keys().stream()
+                                    .filter(each -> !expired.contains(each.key()))
+                                    .toList(),
+                            page.counted(),
+                            page.next()));
         }
 
         /** A page is sorted, so that a database which fits into one is listed in the order of its keys. */

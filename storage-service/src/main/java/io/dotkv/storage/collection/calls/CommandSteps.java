@@ -47,8 +47,8 @@ final class CommandSteps {
     private @Nullable TentativeBatch batch;
     private boolean hasJoined;
 
-    /** Whether the present command is a read that has to remove {@link EarlyExpiries}. */
-    private boolean removesExpired;
+    /** Whether the present command is a read that has to mark {@link EarlyExpiries}. */
+    private boolean marksExpired;
 
     CommandSteps(StorageState.Found first, Requests.Execute request, CommandTask.Shared shared, boolean mayAdd) {
         this.request = request;
@@ -95,20 +95,20 @@ final class CommandSteps {
     }
 
     private boolean writes(Command command) {
-        return command.writes() || removesExpired;
+        return command.writes() || marksExpired;
     }
 
     /** The command as the holders of its key must see it. */
     private Command accessOf(Command command) {
-        return removesExpired ? Command.of(Verbs.DEL, command.key()) : command;
+        return marksExpired ? Command.of(Verbs.DEL, command.key()) : command;
     }
 
     private @Nullable Execution asReadOrWrite(Command command, CommandId id, StorageState.Found found, Actor own) {
         try {
-            removesExpired = false;
+            marksExpired = false;
             return onKey(command, id, found, own);
         } catch (EarlyExpiries.MustWriteException e) {
-            removesExpired = true;
+            marksExpired = true;
             return onKey(command, id, found, own);
         }
     }
@@ -151,6 +151,8 @@ final class CommandSteps {
                 && (holders.blocker(holds, key, Holders.Access.EVICTION) != null
                         || !shared.caches().isVictim(key))) {
             return Execution.unchanged(Reply.of(false));
+        } else if (command.verb().equals(Verbs.LISTED) && latches.isHeld(key)) {
+            return Execution.unchanged(Reply.of(ListedKeys.mayExist(found, key)));
         }
         long nowNanos = request.holder() == 0 ? 0 : shard.clock().monotonicNanos();
         if (batch != null) {
@@ -286,7 +288,9 @@ final class CommandSteps {
                 request.mode(),
                 own,
                 timeOf(shard, wallMillis),
-                instantOf(request, wallMillis, TimeUnit.NANOSECONDS.toMillis(heldNanos)),
+                command.verb().equals(Verbs.LISTED)
+                        ? ListedKeys.instantAt(found, wallMillis)
+                        : instantOf(request, wallMillis, TimeUnit.NANOSECONDS.toMillis(heldNanos)),
                 wallMillis,
                 mayAdd && shared.caches().admits(command.key()),
                 request.mode().has(Requests.Execute.Option.BATCHED)
