@@ -1,5 +1,6 @@
 package io.dotkv.storage.api;
 
+import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.Reply;
@@ -19,6 +20,11 @@ import java.util.List;
 /** The form of replies in a {@link CallReceipt}. Each begins with a letter for its type. */
 public final class ReceiptReplies {
     private static final int MAX_DEPTH = 128;
+
+    /** A reply of up to this size survives the failure of its home. */
+    private static final int PROMISED_BYTES = 64 << 10;
+
+    private static final int FRAMING_BYTES = 4 << 10;
     /** A reply of more memory than this cannot fit into a receipt, so it is not encoded. */
     public static final long MAX_WEIGHT_BYTES = 32L * CallReceipt.MAX_REPLY_BYTES;
 
@@ -35,6 +41,14 @@ public final class ReceiptReplies {
             Reply.Shape.PAIRED_MAP);
 
     private ReceiptReplies() {}
+
+    /** Whether a request may follow replies of this weight in one call. A write needs room in the receipt. */
+    public static boolean hasRoomFor(KeyRequest request, long earlierBytes) {
+        long leftBytes = CallReceipt.MAX_REPLY_BYTES - FRAMING_BYTES - earlierBytes;
+        return leftBytes >= PROMISED_BYTES
+                || !(request instanceof Command command && command.writes())
+                || (leftBytes > 0 && !command.readsOldValue());
+    }
 
     public static CallReceipt receiptOf(CallTicket ticket, List<Execution> executions) {
         ByteWriter writer = new ByteWriter(16 * executions.size());

@@ -203,6 +203,9 @@ final class CommandTask implements Task {
         int work = 0;
         while (done.size() < request.requests().size() && bytes < ANSWER_BYTES && work < Requests.Execute.STEPS) {
             KeyRequest command = request.requests().get(done.size());
+            if (ticket != null && !ReceiptReplies.hasRoomFor(command, replyBytes)) {
+                break;
+            }
             StorageState.Lookup lookup = find(state, request, command.key());
             if (!(lookup instanceof StorageState.Found found)
                     || !(command instanceof LatchRequest || shards.contains(found.shard()))) {
@@ -254,12 +257,23 @@ final class CommandTask implements Task {
         CallTicket ticket = request.ticket();
         boolean hasChanged = Iterables.any(done, each -> each.delta() != null);
         var _ = batch.join(
-                        ticket != null && hasChanged ? List.of(ReceiptReplies.receiptOf(ticket, done)) : List.of(),
+                        ticket != null && hasChanged
+                                ? List.of(ReceiptReplies.receiptOf(ticket, untilLastWrite()))
+                                : List.of(),
                         request.deadlineNanos())
                 .thenAccept(end -> answer.complete(
                         end instanceof Outcome.Done<Boolean>(Boolean isCommitted) && !isCommitted
                                 ? Outcome.refused(first.state().recovers())
                                 : end.map(_ -> done)));
+    }
+
+    /** The reads after the last write need no receipt, because they can run again. */
+    private List<Execution> untilLastWrite() {
+        int count = done.size();
+        while (count > 1 && !request.requests().get(count - 1).writes()) {
+            count--;
+        }
+        return done.subList(0, count);
     }
 
     private void endWait() {
