@@ -126,9 +126,19 @@ public final class HomeBatches {
                     && isHome(state, replica, request.expected())
                     && !isOpen(state, replica)) {
                 wanted.put(request.partition(), replica.epochs().promised());
+                ports.programs().openAt(replica).forEach(this::givesWay);
             }
         }
         outbox.open(wanted);
+    }
+
+    /** Undoes a program that has waited too long for a recovery, and returns whether it has. */
+    private boolean givesWay(StagedProgram program) {
+        boolean isOverdue = program.awaitTerm(ports.clock().monotonicNanos()) >= TERM_WAIT_NANOS;
+        if (isOverdue) {
+            ports.programs().undo(program);
+        }
+        return isOverdue;
     }
 
     void open(StorageState state, BatchCall.Open call) {
@@ -191,11 +201,9 @@ public final class HomeBatches {
         } else if (shard.isExpired(call.deadlineNanos())) {
             return refused(state.expired());
         } else if (!Iterables.all(used, replica -> isOpen(state, replica))) {
-            if (program.awaitTerm(ports.clock().monotonicNanos()) < TERM_WAIT_NANOS) {
-                return refused(state.recovers());
-            }
-            ports.programs().undo(program);
-            return CompletableFuture.completedFuture(Outcome.done(false));
+            return givesWay(program)
+                    ? CompletableFuture.completedFuture(Outcome.done(false))
+                    : refused(state.recovers());
         } else if (!ports.programs().seal(program, call.program(), call.writes())) {
             return CompletableFuture.completedFuture(Outcome.done(false));
         }

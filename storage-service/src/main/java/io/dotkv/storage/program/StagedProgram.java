@@ -191,7 +191,7 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
         return moves;
     }
 
-    /** Notes that the commit has found its home without a term, and returns the time since it first did. */
+    /** Notes that the home is without a term, and returns the time since that was first noted. */
     public synchronized long awaitTerm(long nowNanos) {
         if (withoutTermSinceNanos == null) {
             withoutTermSinceNanos = nowNanos;

@@ -135,7 +135,14 @@ public final class StagedPrograms implements Holders.Programs {
                 .orElse(null);
     }
 
-    /** Whether such a program has been waiting for a while, as one does before it is undone. */
+    /** The programs that have written at a replica, and still take writes. */
+    public List<StagedProgram> openAt(Replica replica) {
+        return listed().stream()
+                .filter(program -> program.state() == State.OPEN && program.replicas().containsKey(replica))
+                .toList();
+    }
+
+    /** Whether an undecided program has been waiting for a while, as one does before it is undone. */
     public boolean isStuckAt(Replica replica, Function<Key, PartitionId> partitionOf) {
         return Iterables.any(
                 listed(),
