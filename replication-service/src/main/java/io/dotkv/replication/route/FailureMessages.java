@@ -180,11 +180,7 @@ public final class FailureMessages {
     public static Failure refused(String subject, NodeId node, Refusal refusal) {
         String told = subject + " was not done: node " + node + " refused it, " + quoted(refusal.detail()) + ". ";
         return switch (refusal.reason()) {
-            case STALE_PLACEMENT ->
-                new Failure(
-                        Reason.LAYOUT_CHANGED,
-                        told + "The layout has changed to version " + refusal.placement()
-                                + " and this node has not received it yet. Retry.");
+            case STALE_PLACEMENT -> new Failure(Reason.LAYOUT_CHANGED, told + "That is temporary. Retry.");
             case CONTEXT_FROM_NOWHERE ->
                 new Failure(
                         Reason.CONTEXT_FROM_NOWHERE,
