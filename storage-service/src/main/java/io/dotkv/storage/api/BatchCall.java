@@ -136,7 +136,10 @@ public sealed interface BatchCall<R> extends StorageCall.Timed<R> {
      */
     record NoteFull(PartitionId partition, long deadlineNanos) implements BatchCall<Boolean> {}
 
-    /** Asks for the batches that the storage holds. */
+    /**
+     * Asks for the batches that the storage holds. Its node does so several times a second, and the storage then
+     * withdraws the rows of those that have kept gets or puts waiting.
+     */
     record ListHeld(long deadlineNanos) implements BatchCall<List<HeldHeader>> {}
 
     /**

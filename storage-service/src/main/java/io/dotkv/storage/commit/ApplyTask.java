@@ -64,7 +64,8 @@ final class ApplyTask implements Task {
     public @Nullable Replica stage() {
         StorageState state = ports.state();
         List<PackedWrites.Write> writes = held.batch.writes();
-        if (held.own != null) {
+        Withdrawal withdrawal = held.withdrawal;
+        if (held.own != null && withdrawal == null) {
             held.own.keepRows();
             isStaged = true;
             return null;
@@ -72,7 +73,7 @@ final class ApplyTask implements Task {
         List<StorageState.@Nullable Found> places = new ArrayList<>(writes.size());
         for (PackedWrites.Write write : writes) {
             StorageState.Found found = placeOf(state, write.delta().key());
-            Blocker blocker = found == null
+            Blocker blocker = found == null || withdrawal != null
                     ? null
                     : ports.programs()
                             .holders()
@@ -88,6 +89,9 @@ final class ApplyTask implements Task {
         for (int at = 0; at < writes.size(); at++) {
             StorageState.Found found = places.get(at);
             isWhole &= found == null || apply(found, writes.get(at));
+        }
+        if (withdrawal != null && isWhole) {
+            withdrawal.closeGap();
         }
         isStaged = true;
         return null;
@@ -136,6 +140,9 @@ final class ApplyTask implements Task {
         ports.held().applied(held, isWritten);
         if (held.own != null) {
             held.own.applied();
+            if (held.withdrawal != null) {
+                held.own.committed();
+            }
         }
     }
 

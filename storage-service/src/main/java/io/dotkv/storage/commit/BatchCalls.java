@@ -70,7 +70,7 @@ public final class BatchCalls {
                         shard -> take(it.placement(), it.partitions(), () -> held.accept(it, shard))
                                 .map(_ -> accepted(it))));
             case BatchCall.Undo it -> {
-                held.takeVoid(it.ids()).forEach(TentativeBatch::undo);
+                held.takeVoid(it.ids()).forEach(BatchCalls::undo);
                 yield it.answeredBy(done(true));
             }
             case BatchCall.Open it -> {
@@ -81,10 +81,25 @@ public final class BatchCalls {
                 home.noteFull(state.peersOf(it.partition()));
                 yield it.answeredBy(done(true));
             }
-            case BatchCall.ListHeld it -> it.answeredBy(done(held.report(_ -> true, false)));
+            case BatchCall.ListHeld it -> {
+                for (HeldBatch each : held.takeInTheWay(program -> new Withdrawal(ports, program))) {
+                    Objects.requireNonNull(each.withdrawal).begin(each.batch.id().origin());
+                }
+                yield it.answeredBy(done(held.report(_ -> true, false)));
+            }
             case BatchCall.CommitProgram it -> it.answeredBy(home.commit(state, it));
             case BatchCall.FindReceipt it -> it.answeredBy(home.find(state, it));
         };
+    }
+
+    private static void undo(HeldBatch batch) {
+        TentativeBatch own = Objects.requireNonNull(batch.own);
+        Withdrawal withdrawal = batch.withdrawal;
+        if (withdrawal == null) {
+            own.undo();
+        } else {
+            withdrawal.voided(own::undo);
+        }
     }
 
     /** Takes the terms of a donor, before its answer counts for the vote. */
@@ -101,7 +116,13 @@ public final class BatchCalls {
     /** Applies and forgets the batches that a call names. */
     public void takeNews(BatchCall.Replicate call) {
         for (HeldBatch due : held.commit(call.committed(), call.stable())) {
-            new ApplyTask(ports, due).submit();
+            ApplyTask task = new ApplyTask(ports, due);
+            Withdrawal withdrawal = due.withdrawal;
+            if (withdrawal != null) {
+                withdrawal.then(task::submit);
+                continue;
+            }
+            task.submit();
             if (due.own != null) {
                 due.own.committed();
             }

@@ -25,6 +25,9 @@ final class HeldBatch {
     final CompletableFuture<Boolean> gone = new CompletableFuture<>();
 
     volatile CommandBatch batch;
+
+    /** Null unless the rows of the own batch were taken back. It is set only while the batch is tentative. */
+    volatile @Nullable Withdrawal withdrawal;
     /** Completes when the present attempt to apply the batch has ended; null if there is none. */
     @Nullable
     CompletableFuture<Boolean> applying;

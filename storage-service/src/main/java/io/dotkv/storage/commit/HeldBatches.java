@@ -19,6 +19,7 @@ import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.RebuildKeys;
 import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.program.RecordSlots;
+import io.dotkv.storage.program.StagedProgram;
 import io.dotkv.storage.shard.EngineHealth;
 import io.dotkv.storage.shard.Shard;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -42,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HeldBatches {
     private static final long OLD_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long IN_THE_WAY_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int TERM_RECORDS = 250;
     private static final long MAX_BYTES = 64 << 20;
     private static final long RECEIPT_BYTES = 4 << 20;
@@ -304,10 +307,20 @@ public final class HeldBatches {
     }
 
     /** Removes those of these batches that are tentative, and returns them. */
-    synchronized List<TentativeBatch> takeVoid(List<BatchId> ids) {
+    synchronized List<HeldBatch> takeVoid(List<BatchId> ids) {
         List<HeldBatch> found = which(held -> held.isTentative() && ids.contains(held.batch.id()));
         found.forEach(this::remove);
-        return found.stream().map(held -> Objects.requireNonNull(held.own)).toList();
+        return found;
+    }
+
+    /** Gives a withdrawal to each own batch that has been undecided for long and is in the way, and returns these. */
+    synchronized List<HeldBatch> takeInTheWay(Function<StagedProgram, Withdrawal> withdrawalOf) {
+        List<HeldBatch> found = which(held -> held.isTentative()
+                && held.withdrawal == null
+                && clock.monotonicNanos() - held.takenNanos > IN_THE_WAY_NANOS
+                && Objects.requireNonNull(held.own).program().isInTheWay());
+        found.forEach(held -> held.withdrawal = withdrawalOf.apply(Objects.requireNonNull(held.own).program()));
+        return found;
     }
 
     /** A number to give to {@link #synced} after the next sync of the engine. */

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A task that changes records of batches or terms and no row, and answers when the engine is synced. */
+/** A task that changes what a storage has of batches or terms, and answers when the engine is synced. */
 final class RecordTask<T> implements Task {
     private final StorageState state;
     private final HeldBatches held;

@@ -60,6 +60,8 @@ public final class Holders {
         EVICTION,
         /** A put, delete or update that begins at this replica. */
         PUT,
+        /** A change of data types. It also waits for a withdrawn batch, which may continue the same own share. */
+        UPDATE,
         /** A change from another replica. */
         DELTA,
         /**
@@ -92,6 +94,11 @@ public final class Holders {
         /** Whether readers of the engine may see some changes of the program. */
         boolean isShown();
 
+        /** Notes that a get or put needs a key of the program, and returns whether its rows are withdrawn. */
+        default boolean givesWay() {
+            return false;
+        }
+
         /** The blocker for a task that queues itself at the shard again, and has {@link Precedence} there. */
         default Blocker beforeNextBatch(Holds holds) {
             return this;
@@ -109,13 +116,14 @@ public final class Holders {
         return switch (access) {
             case QUICK_READ -> undecided != null ? undecided : latchOrClaim(holds, row);
             case EVICTION -> program != null ? program : latchOrClaim(holds, row);
-            case PUT -> program == null ? null : program.beforeNextBatch(holds);
+            case PUT -> program == null || program.givesWay() ? null : program.beforeNextBatch(holds);
+            case UPDATE -> program == null ? null : program.beforeNextBatch(holds);
             case DELTA -> undecided == null ? null : undecided.beforeNextBatch(holds);
             case FAR_DELTA ->
                 undecided != null
                         ? undecided.beforeNextBatch(holds)
                         : holds.latches().ifUsed(Objects.requireNonNullElse(ElementRows.ownerOf(row), row));
-            case EXPORT -> program != null && program.isShown() ? program : null;
+            case EXPORT -> program != null && program.isShown() && !program.givesWay() ? program : null;
         };
     }
 

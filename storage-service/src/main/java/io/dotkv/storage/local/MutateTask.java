@@ -97,7 +97,10 @@ final class MutateTask implements Task {
             if (refusal != null) {
                 return refused(refusal);
             }
-            Blocker blocker = holders.blocker(replica.holds(), request.key(), Holders.Access.PUT);
+            Blocker blocker = holders.blocker(
+                    replica.holds(),
+                    request.key(),
+                    request.mutation() instanceof Mutation.Replace ? Holders.Access.PUT : Holders.Access.UPDATE);
             if (blocker != null) {
                 blocker.await(() -> shard.submit(this));
                 return null;

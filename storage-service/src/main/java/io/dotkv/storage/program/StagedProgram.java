@@ -40,6 +40,8 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
     private volatile State state = State.OPEN;
     private volatile boolean isShown;
     private volatile boolean isSealed;
+    private volatile boolean isInTheWay;
+    private volatile boolean isWithdrawn;
     private long heldBytes;
     private int idleTicks;
     private @Nullable Long withoutTermSinceNanos;
@@ -114,6 +116,21 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
     @Override
     public boolean isShown() {
         return isShown;
+    }
+
+    @Override
+    public boolean givesWay() {
+        isInTheWay = true;
+        return isWithdrawn;
+    }
+
+    /** Whether a get or put has waited for the program. */
+    public boolean isInTheWay() {
+        return isInTheWay;
+    }
+
+    void withdrawn() {
+        isWithdrawn = true;
     }
 
     /** @param delta null if the write has failed after it had changed rows */

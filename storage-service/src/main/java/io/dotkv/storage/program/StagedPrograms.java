@@ -313,6 +313,13 @@ public final class StagedPrograms implements Holders.Programs {
         return isSealed;
     }
 
+    /** Readers see the rows as they were before an undecided batch. Those that are under way have to read again. */
+    public void withdrawn(StagedProgram program) {
+        undone.incrementAndGet();
+        program.withdrawn();
+        program.wake();
+    }
+
     /** Undoes the writes of a batch that is void. */
     public void undoSealed(StagedProgram program) {
         if (!program.replicas().isEmpty()) {

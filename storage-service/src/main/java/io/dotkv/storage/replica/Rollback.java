@@ -1,5 +1,6 @@
 package io.dotkv.storage.replica;
 
+import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
@@ -12,6 +13,7 @@ import io.dotkv.storage.replica.write.RollbackLog;
 import io.dotkv.storage.replica.write.RowWriter;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -105,10 +107,31 @@ public final class Rollback {
         }
         DotSet baseBefore = rows.clock().base();
         rows.log().forget(left.events());
+        restoreBesideGap(left, baseBefore);
+        return true;
+    }
+
+    /**
+     * Stages the state that a crash would leave of a batch, which may still be committed.
+     *
+     * @return the deltas that bring its events back without their effect
+     */
+    public List<Delta> withdraw(RollbackLog.Writer program, Actor own) {
+        RollbackLog log = rows.staging().rollbackLog();
+        List<Delta> blanks = log.blanksOf(program);
+        DotSet events = DotSet.of(blanks.stream().flatMap(blank -> blank.events().stream()).toList());
+        DotSet baseBefore = rows.clock().base();
+        rows.forget(own, events);
+        restoreBesideGap(new RollbackLog.Leftover(log.end(program), events), baseBefore);
+        return blanks;
+    }
+
+    private void restoreBesideGap(RollbackLog.Leftover left, DotSet baseBefore) {
         // The base now ends at the first gap. Rows have relied on it to cover the events behind that gap.
         DotSet behindGap = baseBefore.minus(rows.clock().base()).minus(left.events());
         left.rows().forEach((key, row) -> restore(key, covering(row, behindGap)));
-        Set<Key> later = new LinkedHashSet<>();
+        rows.staging().rollbackLog().cover(behindGap);
+        Set<Key> later = new LinkedHashSet<>(rows.staging().keys());
         rows.store().logRecords(engine, behindGap, (_, key) -> later.add(key));
         for (Key key : later) {
             Row row = readable(key);
@@ -116,7 +139,6 @@ public final class Rollback {
                 rows.staging().change(key, row, covering(row, behindGap));
             }
         }
-        return true;
     }
 
     private static Row covering(Row row, DotSet events) {

@@ -43,6 +43,11 @@ final class RecentWrites {
         size = Math.min(size + 1, EVENTS);
     }
 
+    /** Events have left the clock, so the remembered ones must not be counted against it. */
+    void forgetEvents() {
+        size = 0;
+    }
+
     /** The row of a key has got a residual context. */
     void residualCame(Key key) {
         residuals[mark(key)]++;

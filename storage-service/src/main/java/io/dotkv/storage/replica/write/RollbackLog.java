@@ -1,6 +1,7 @@
 package io.dotkv.storage.replica.write;
 
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
@@ -154,6 +155,30 @@ public final class RollbackLog {
             entry.before = before;
             recordedBytes += ENTRY_BYTES + Leaf.sizeBytes(before.leaves());
             openKeys.add(ownerOf(row));
+        }
+    }
+
+    /** For each row of a program, a delta that has the program's events and no effect. */
+    public List<Delta> blanksOf(Writer program) {
+        List<Delta> blanks = new ArrayList<>();
+        Open its = open.get(program);
+        if (its != null) {
+            its.entries.forEach((row, entry) ->
+                    blanks.add(new Delta(row, List.of(), DotSet.of(entry.events), List.copyOf(entry.events))));
+        }
+        return blanks;
+    }
+
+    /** Adds events that have left the base of the clock to the earlier rows, except those of each row's program. */
+    public void cover(DotSet events) {
+        for (Open program : open.sequencedValues()) {
+            DotSet others = events.minus(DotSet.of(program.entries.sequencedValues().stream()
+                    .flatMap(entry -> entry.events.stream())
+                    .toList()));
+            for (Entry entry : program.entries.sequencedValues()) {
+                entry.before = new Row(entry.before.leaves(), entry.before.context().union(others));
+                entry.isChanged = true;
+            }
         }
     }
 

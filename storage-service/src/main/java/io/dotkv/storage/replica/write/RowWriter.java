@@ -189,6 +189,14 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
         return Math.max(issuedBefore, clock().highest(own));
     }
 
+    /** Takes events of an actor of this process out of the clock. Their dots are not issued again. */
+    public void forget(Actor own, DotSet events) {
+        issuedBefore = lastIssued(own);
+        recent.forgetEvents();
+        staging.forget(events);
+        log.forget(events);
+    }
+
     /** The next dot of an actor of this process. */
     @Override
     public Dot next(Actor own) {

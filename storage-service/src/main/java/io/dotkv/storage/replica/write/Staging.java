@@ -160,6 +160,10 @@ public final class Staging {
         rollbackLog.event(dot, key);
     }
 
+    void forget(DotSet gone) {
+        events.removeIf(event -> gone.contains(event.dot));
+    }
+
     /** The name of an event that has a record without one. */
     void name(Dot dot, Key key, WriteId name, @Nullable AttemptFacts facts) {
         named.add(new Event(dot, key, name, facts));
