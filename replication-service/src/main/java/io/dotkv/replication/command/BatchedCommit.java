@@ -139,7 +139,7 @@ final class BatchedCommit extends RunningCoordination<Runnable> {
     private void findReceipt(CallTicket ticket) {
         if (awaited.compareAndSet(ticket, null)) {
             var _ = new ReceiptSearch(ticket, epochs.firstKey(), commit.deadlineNanos(), homes, port)
-                    .start()
+                    .start(program.targets().topology())
                     .thenAccept(receipt -> {
                         homes.tickets().end(ticket);
                         answered(
@@ -169,7 +169,7 @@ final class BatchedCommit extends RunningCoordination<Runnable> {
         List<ProgramEpochs.Use> others = commit.epochs().uses().stream()
                 .filter(use -> !use.epoch().equals(epochs.get(use.partition())))
                 .toList();
-        var _ = new BeyondBatch(program.targets(), commit.deadlineNanos(), this)
+        var _ = new BeyondBatch(program.targets().under(Objects.requireNonNull(port.topology().get())), commit.deadlineNanos(), this)
                 .send(Lists.transform(writes, write -> new PackedWrites.Write(write.delta(), "")), true)
                 .thenAccept(copies -> homes.confirmWrite(
                         copies, others, commit.deadlineNanos(), () -> ProgramCommit.SUBJECT, this::answer));

@@ -1,5 +1,6 @@
 package io.dotkv.replication.command;
 
+import com.google.common.collect.Iterables;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.coordinate.Copies;
@@ -16,7 +17,7 @@ import java.util.function.Consumer;
 
 /**
  * Sends the writes of a committed batch where its home does not wait for them: to other regions, and at the level
- * {@code ALL} to each replica.
+ * {@code ALL} to each replica. While the commands move to another region, they wait for its majority, as puts do.
  *
  * @param owner the admitted request, which watches the deadline
  */
@@ -30,7 +31,7 @@ record BeyondBatch(TopologyTargets targets, long deadlineNanos, RunningCoordinat
     CompletionStage<Result<Integer>> send(List<PackedWrites.Write> writes, boolean areWhole) {
         int majority =
                 targets.majorityOf(targets.partitionOf(writes.getFirst().delta().key()));
-        if (!targets.needsAll()) {
+        if (!Iterables.any(writes, write -> targets.needsMoreThanBatch(targets.partitionOf(write.delta().key())))) {
             if (areWhole && targets.topology().hasRegions()) {
                 PackedWrites.joining(writes)
                         .all()

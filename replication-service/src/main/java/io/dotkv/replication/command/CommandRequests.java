@@ -140,11 +140,11 @@ public final class CommandRequests {
         }
         TopologyTargets targets = new TopologyTargets(topology, level, lag, homes);
         PartitionId partition = keys.isEmpty() ? new PartitionId(0) : topology.partitionOf(keys.getFirst());
-        if (!targets.usesBatches() || !targets.isFenced(partition) || targets.needsAll()) {
+        if (!targets.usesBatches() || !targets.isFenced(partition) || targets.needsMoreThanBatch(partition)) {
             return Optional.empty();
         }
         ProgramTicket ticket = new ProgramTicket(homes.tickets().next(topology), targets.region(), partition);
-        return Optional.of(new SearchableTicket(ticket, homes, port));
+        return Optional.of(new SearchableTicket(ticket, topology, homes, port));
     }
 
     public CompletionStage<Result<Integer>> commit(CommitCommands commit) {

@@ -328,7 +328,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
         PartitionId partition =
                 targets.partitionOf(request.requests().getFirst().key());
         var _ = new ReceiptSearch(ticket, partition, operation.deadlineNanos(), targets.homes(), port)
-                .start()
+                .start(targets.topology())
                 .thenAccept(receipt -> {
                     isFromReceipt = true;
                     take(
@@ -529,7 +529,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
     private void spread(CommandEffect.Spread change) {
         if (Objects.requireNonNull(lastAnswered).call().mode().isBatched()) {
             Execution execution = change.execution();
-            var _ = new BeyondBatch(targets, operation.deadlineNanos(), this)
+            var _ = new BeyondBatch(targets.under(Objects.requireNonNull(port.topology().get())), operation.deadlineNanos(), this)
                     .send(
                             List.of(new PackedWrites.Write(
                                     Objects.requireNonNull(execution.delta()), execution.requestId())),

@@ -5,15 +5,16 @@ import io.dotkv.replication.api.ProgramTicket;
 import io.dotkv.replication.commit.ReceiptSearch;
 import io.dotkv.replication.coordinate.RequestPorts;
 import io.dotkv.replication.epoch.Homes;
+import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.CallReceipt;
 import java.util.concurrent.CompletionStage;
 
 /** A ticket with the homes of the region for which it was issued. */
-record SearchableTicket(ProgramTicket ticket, Homes homes, RequestPorts port) implements IssuedTicket {
+record SearchableTicket(ProgramTicket ticket, Topology issuedUnder, Homes homes, RequestPorts port) implements IssuedTicket {
 
     @Override
     public CompletionStage<CallReceipt> findReceipt(long deadlineNanos) {
-        return new ReceiptSearch(ticket.call(), ticket.partition(), deadlineNanos, homes, port).start();
+        return new ReceiptSearch(ticket.call(), ticket.partition(), deadlineNanos, homes, port).start(issuedUnder);
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.dotkv.replication.command;
 
 import com.google.common.collect.ImmutableSet;
+import io.dotkv.cluster.api.layout.Placement;
+import io.dotkv.cluster.api.layout.Regions;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.KeyRequest;
 import io.dotkv.kernel.Feature;
@@ -194,8 +196,22 @@ record TopologyTargets(Topology topology, Consistency level, LagCheck lag, Homes
         return topology.hasRegions() ? topology.region() : "";
     }
 
-    boolean needsAll() {
+    private boolean needsAll() {
         return level == Consistency.ALL;
+    }
+
+    /** Whether a committed batch is too little: at {@code ALL}, and while the commands move to another region. */
+    boolean needsMoreThanBatch(PartitionId partition) {
+        Placement placement = topology.layout().placementOf(partition);
+        return needsAll()
+                || (topology.hasRegions()
+                        && placement.isMoving()
+                        && !regionServing(placement.current()).equals(regionServing(placement.next())));
+    }
+
+    private String regionServing(int[] replicas) {
+        Regions regions = topology.agreement().state().regions();
+        return regions.named(regions.serving(replicas, topology.region())[0]);
     }
 
     /** Whether a call to a home can lose its answer while this process lives on. */

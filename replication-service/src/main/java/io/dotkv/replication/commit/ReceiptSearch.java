@@ -41,17 +41,25 @@ public final class ReceiptSearch {
         this.port = port;
     }
 
-    /** Completes on any thread; with an unknown fate at the deadline. */
-    public CompletionStage<CallReceipt> start() {
-        port.timers().run(this::look, 0);
+    /**
+     * Completes on any thread. The fate is unknown at the deadline, and if the commands have moved to another region,
+     * which has none of the receipts.
+     */
+    public CompletionStage<CallReceipt> start(Topology ofCall) {
+        port.timers().run(() -> look(regionOfHome(ofCall)), 0);
         return found;
     }
 
-    private void look() {
+    private String regionOfHome(Topology topology) {
+        return topology.ranked(partition, Consistency.DEFAULT).getFirst().region();
+    }
+
+    private void look(String region) {
         Topology topology = Objects.requireNonNull(port.topology().get());
         if (found.isDone()
                 || port.admission().isClosed()
                 || port.clock().monotonicNanos() - deadlineNanos >= 0
+                || (topology.hasRegions() && !regionOfHome(topology).equals(region))
                 || !Homes.areFenced(topology, partition, Consistency.DEFAULT)) {
             found.complete(CallReceipt.unknown(ticket));
             return;
@@ -70,6 +78,6 @@ public final class ReceiptSearch {
                         }
                     });
         }
-        port.timers().run(this::look, LOOK_NANOS);
+        port.timers().run(() -> look(region), LOOK_NANOS);
     }
 }

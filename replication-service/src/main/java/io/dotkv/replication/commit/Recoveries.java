@@ -58,6 +58,7 @@ final class Recoveries {
     private final Storage storage;
     private final RequestPorts port;
     private final Scheduler scheduler;
+    private final OutdatedBatches outdated;
     private final Set<PartitionId> running = new TreeSet<>();
     /** For each partition, the last term in which this node has recovered it. */
     private final Map<PartitionId, Term> recovered = new TreeMap<>();
@@ -81,6 +82,7 @@ final class Recoveries {
         this.storage = storage;
         this.port = port;
         this.scheduler = scheduler;
+        this.outdated = new OutdatedBatches(storage, port.clock(), scheduler);
     }
 
     /** Under the newest topology. */
@@ -125,8 +127,12 @@ final class Recoveries {
                     isListing = false;
                     if (outcome instanceof Outcome.Done<List<BatchCall.HeldHeader>>(List<BatchCall.HeldHeader> all)) {
                         noteApplied(Lists.transform(all, held -> held.header().id()), askedMillis);
+                        if (!all.isEmpty()) {
+                            outdated.end(all, electorates());
+                        }
                         SortedMap<PartitionId, HomeEpoch> due = new TreeMap<>();
                         all.stream()
+                                .filter(held -> !held.isOutdated())
                                 .filter(held -> !isBeingSent.test(held.header().id()) && isDue(held))
                                 .forEach(held -> held.header()
                                         .partitions()

@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Recovers the partitions that move to fewer replicas in some region. A majority of those that stay can lack terms and
  * batches, which only a replica that joins gets from its donors. A recovery during the move brings the terms to a
- * majority of both sets, and ends all earlier batches, so that the clocks tell what is left to copy.
+ * majority of both sets, and ends all earlier batches, so that the clocks tell what is left to copy. A region that
+ * loses all its replicas commits without the next ones, so it is recovered again when it runs no more commands.
  *
  * <p>On the scheduler of the layer.
  */
@@ -48,15 +49,16 @@ public final class ShrinkRecoveries {
         this.scheduler = scheduler;
     }
 
-    /** The partitions that must not leave the phase {@code JOINING} yet. Begins their recoveries, unless some run. */
+    /** The partitions that must not enter their next phase yet. Begins their recoveries, unless some run. */
     public Set<PartitionId> pending(Topology topology) {
         ClusterState state = topology.agreement().state();
         SortedMap<String, List<PartitionId>> due = new TreeMap<>();
         for (PartitionId partition : state.layout()
-                .which(each -> each.phase() == Placement.Phase.JOINING && topology.supports(Feature.BATCHES))) {
+                .which(each -> each.isMoving() && topology.supports(Feature.BATCHES))) {
             Placement placement = topology.layout().placementOf(partition);
             state.regions().groups(placement.current()).forEach((region, present) -> {
-                if (state.regions().within(placement.next(), region).length < present.length
+                int staying = state.regions().within(placement.next(), region).length;
+                if ((placement.isReadAtNext() ? staying == 0 : staying < present.length)
                         && Placement.hasMajority(present, state::hasNumber)
                         && !Objects.equals(recovered.get(region, partition), placement.version())) {
                     due.computeIfAbsent(region, _ -> new ArrayList<>()).add(partition);

@@ -1,6 +1,8 @@
 package io.dotkv.replication.epoch;
 
 import com.google.common.collect.Sets;
+import com.google.common.primitives.Ints;
+import io.dotkv.cluster.api.layout.Placement;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.replication.route.Quorum;
@@ -14,7 +16,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** The {@link Electorate} of each partition that has replicas in the region, under one topology. Immutable. */
+/**
+ * The replicas that decide on the batches of one region, for each partition, under one topology. Each region has its
+ * own terms, so these are never the replicas of another region, even if those run its commands. Immutable.
+ */
 public final class Electorates {
     private final Topology topology;
     private final List<HomeGroup> groups;
@@ -22,7 +27,10 @@ public final class Electorates {
 
     public Electorates(Topology topology) {
         this.topology = topology;
-        this.groups = HomeGroup.allOf(topology);
+        this.groups = HomeGroup.allOf(topology).stream()
+                .filter(group -> !topology.hasRegions()
+                        || inRegion(Ints.toArray(group.members())).length > 0)
+                .toList();
         this.byPartition = new Electorate[topology.partitioning().partitions()];
         groups.forEach(group ->
                 group.electorates().forEach(each -> byPartition[each.partition().number()] = each));
@@ -32,10 +40,29 @@ public final class Electorates {
         return topology;
     }
 
+    private int[] inRegion(int[] members) {
+        return topology.agreement().state().regions().within(members, topology.region());
+    }
+
+    /** Whether the region has no replica of a partition. The move that took the last ones has ended all batches. */
+    public boolean hasLeft(PartitionId partition) {
+        return topology.hasRegions() && inRegion(topology.layout().placementOf(partition).holders()).length == 0;
+    }
+
+    /** The last replicas of a region answer no reads any more, but still decide on the batches that they hold. */
+    private Electorate ofLeaving(PartitionId partition) {
+        Placement placement = topology.layout().placementOf(partition);
+        List<Integer> members = Ints.asList(inRegion(placement.current()));
+        return Electorate.of(partition, placement, members, members.size());
+    }
+
     /** A partition without replicas has an electorate whose quorums are never reached. */
     public Electorate of(PartitionId partition) {
-        Electorate known = partition.number() < byPartition.length ? byPartition[partition.number()] : null;
-        return known != null ? known : new Electorate(partition, 0, List.of(), new Quorum(0, 1), new Quorum(0, 1));
+        if (partition.number() >= byPartition.length) {
+            return new Electorate(partition, 0, List.of(), new Quorum(0, 1), new Quorum(0, 1));
+        }
+        Electorate known = byPartition[partition.number()];
+        return known != null ? known : ofLeaving(partition);
     }
 
     public boolean responds(int member) {

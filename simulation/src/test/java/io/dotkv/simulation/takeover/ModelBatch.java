@@ -12,7 +12,7 @@ final class ModelBatch {
     /** Completes with true when the batch is applied, and with false when it is gone without that. */
     final CompletableFuture<Boolean> decided = new CompletableFuture<>();
 
-    final CompletableFuture<Boolean> gone = new CompletableFuture<>();
+    CompletableFuture<Boolean> gone = new CompletableFuture<>();
     final List<Ledger.Run> runs;
     final boolean isOwn;
     CommandBatch batch;
@@ -31,6 +31,10 @@ final class ModelBatch {
 
     boolean isTentative() {
         return isOwn && !decided.isDone();
+    }
+
+    boolean isOutdated() {
+        return gone.isDone() && !decided.isDone();
     }
 
     boolean uses(PartitionId partition) {

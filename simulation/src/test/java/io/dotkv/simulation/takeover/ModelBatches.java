@@ -90,9 +90,16 @@ final class ModelBatches implements BatchAcceptor.Changes {
         ModelBatch held = Objects.requireNonNull(byId.get(id));
         if (held.isTentative()) {
             acceptor.load(held.batch.header());
-        } else {
+        } else if (held.decided.isDone() || held.runs.isEmpty()) {
             remove(held);
+        } else {
+            held.gone.complete(true);
         }
+    }
+
+    boolean drop(BatchCall.Drop call) {
+        named(call.caughtUp()).stream().filter(ModelBatch::isOutdated).forEach(this::remove);
+        return true;
     }
 
     private List<ModelBatch> named(List<BatchId> ids) {
@@ -102,6 +109,7 @@ final class ModelBatches implements BatchAcceptor.Changes {
     private ModelBatch store(CommandBatch batch, boolean isOwn) {
         ModelBatch held = byId.computeIfAbsent(batch.id(), _ -> new ModelBatch(batch, isOwn, storage.process));
         held.batch = batch;
+        held.gone = held.gone.isDone() ? new CompletableFuture<>() : held.gone;
         return held;
     }
 
@@ -136,6 +144,9 @@ final class ModelBatches implements BatchAcceptor.Changes {
                 }
             }
             held.decided.complete(true);
+            if (held.gone.isDone()) {
+                remove(held);
+            }
         }
     }
 
@@ -184,7 +195,8 @@ final class ModelBatches implements BatchAcceptor.Changes {
     }
 
     CompletionStage<Outcome<BatchCall.Prepared>> prepare(BatchCall.Prepare call) {
-        if (isStale(call.placement(), call.partitions())) {
+        if (isStale(call.placement(), call.partitions())
+                || (call.epochs().isEmpty() && call.placement() > storage.placement)) {
             return ModelStorage.stale();
         }
         SortedMap<PartitionId, Term> accepted = new TreeMap<>();
@@ -204,7 +216,7 @@ final class ModelBatches implements BatchAcceptor.Changes {
                             : termsOf(partition).accepted());
         }
         List<BatchCall.HeldHeader> headers = new ArrayList<>();
-        for (ModelBatch held : which(each -> Iterables.any(call.partitions(), each::uses))) {
+        for (ModelBatch held : which(each -> !each.gone.isDone() && Iterables.any(call.partitions(), each::uses))) {
             held.sinceNanos = storage.process.monotonicNanos();
             BatchHeader header = held.batch.header();
             if (world.has(BrokenRule.RECOVERS_PART_OF_BATCH)) {
@@ -214,7 +226,7 @@ final class ModelBatches implements BatchAcceptor.Changes {
                                 header.terms(), used -> call.partitions().contains(used))),
                         header.firstWrite());
             }
-            headers.add(new BatchCall.HeldHeader(header, held.isTentative(), 0));
+            headers.add(new BatchCall.HeldHeader(header, held.isTentative(), false, 0));
         }
         return storage.synced(new BatchCall.Prepared(
                 storage.fenceOf(call.partitions()),
@@ -286,6 +298,6 @@ final class ModelBatches implements BatchAcceptor.Changes {
                 storage.process.monotonicNanos() + (world.odds.strikes(world.odds.hastyRecoveries) ? 60 * SECOND : 0);
         return Lists.newArrayList(Lists.transform(
                 which(_ -> !world.has(BrokenRule.ONLY_HOMES_RECOVER)),
-                held -> new BatchCall.HeldHeader(held.batch.header(), held.isTentative(), nowNanos - held.sinceNanos)));
+                held -> new BatchCall.HeldHeader(held.batch.header(), held.isTentative(), held.isOutdated(), nowNanos - held.sinceNanos)));
     }
 }

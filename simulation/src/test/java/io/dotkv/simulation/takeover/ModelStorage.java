@@ -153,6 +153,7 @@ final class ModelStorage {
             case BatchCall.Restore it -> it.answeredBy(batches.restore(it));
             case BatchCall.Accept it -> it.answeredBy(batches.accept(it));
             case BatchCall.Undo it -> it.answeredBy(done(batches.undo(it.ids())));
+            case BatchCall.Drop it -> it.answeredBy(done(batches.drop(it)));
             case BatchCall.ListHeld it -> it.answeredBy(done(batches.list()));
             default -> throw new IllegalArgumentException("the model lacks " + call);
         };

@@ -80,9 +80,11 @@ public sealed interface BatchCall<R> extends StorageCall.Timed<R> {
 
     /**
      * @param isTentative whether this process has sealed the batch, and has to keep or undo its rows
+     * @param isOutdated whether a later term has shown that the batch is stable or void, and it is not applied. Only
+     *     {@link ListHeld} names such a batch
      * @param ageNanos the time since the batch was taken, or since a recovery has asked for it
      */
-    record HeldHeader(BatchHeader header, boolean isTentative, long ageNanos) {}
+    record HeldHeader(BatchHeader header, boolean isTentative, boolean isOutdated, long ageNanos) {}
 
     /** Asks for a batch that the storage holds. */
     record Fetch(BatchId id, long deadlineNanos) implements BatchCall<Optional<CommandBatch>> {}
@@ -115,6 +117,14 @@ public sealed interface BatchCall<R> extends StorageCall.Timed<R> {
 
     /** Has the storage undo tentative batches that a recovery has found void. The answer is always true. */
     record Undo(List<BatchId> ids, long deadlineNanos) implements BatchCall<Boolean> {}
+
+    /**
+     * Ends batches that are stable or void, without telling which. The answer is always true.
+     *
+     * @param outdated those with a partition that has left the region. They are outdated from now on
+     * @param caughtUp outdated ones to forget, because the storage has since got all events of a majority
+     */
+    record Drop(List<BatchId> outdated, List<BatchId> caughtUp, long deadlineNanos) implements BatchCall<Boolean> {}
 
     /**
      * Lets a home run commands, because it has applied all batches that were committed before its term. The answer is

@@ -73,6 +73,11 @@ public final class BatchCalls {
                 held.takeVoid(it.ids()).forEach(BatchCalls::undo);
                 yield it.answeredBy(done(true));
             }
+            case BatchCall.Drop it -> {
+                held.takeVoid(it.outdated()).forEach(this::abandon);
+                held.drop(it);
+                yield it.answeredBy(done(true));
+            }
             case BatchCall.Open it -> {
                 home.open(state, it);
                 yield it.answeredBy(done(true));
@@ -100,6 +105,18 @@ public final class BatchCalls {
         } else {
             withdrawal.voided(own::undo);
         }
+    }
+
+    /** Nobody can tell the fate of this own batch any more. If it is stable, other replicas have its events. */
+    private void abandon(HeldBatch batch) {
+        TentativeBatch own = Objects.requireNonNull(batch.own);
+        own.failed("its partition has left the region");
+        Withdrawal withdrawal = batch.withdrawal;
+        if (withdrawal == null) {
+            withdrawal = new Withdrawal(ports, own.program());
+            withdrawal.begin(batch.batch.id().origin());
+        }
+        withdrawal.then(own::undo);
     }
 
     /** Takes the terms of a donor, before its answer counts for the vote. */
@@ -208,6 +225,9 @@ public final class BatchCalls {
         Refusal refusal = refusal(call.placement(), call.partitions());
         if (refusal != null) {
             return Outcome.refused(refusal);
+        } else if (call.epochs().isEmpty() && call.placement() > state.placement()) {
+            // A move relies on its recovery to be the last one under any earlier placement.
+            return Outcome.refused(state.stale(call.placement()));
         }
         SortedMap<PartitionId, Term> accepted = new TreeMap<>();
         SortedSet<PartitionId> voting = new TreeSet<>();
@@ -229,7 +249,7 @@ public final class BatchCalls {
                 accepted,
                 voting,
                 held.report(
-                        each -> !Collections.disjoint(
+                        each -> !each.gone.isDone() && !Collections.disjoint(
                                 call.partitions(), each.batch.header().partitions()),
                         true)));
     }

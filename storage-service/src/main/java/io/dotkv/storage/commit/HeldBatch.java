@@ -17,12 +17,12 @@ final class HeldBatch {
     /** Null unless this process has sealed the batch. */
     final @Nullable TentativeBatch own;
     /**
-     * Completes with true when readers see the writes. If the batch is dropped instead, the waiting readers must not go
-     * on: it may have become stable at replicas that they have read before.
+     * Completes with true when readers see the writes, or the batch is void. An outdated batch is not enough: it may
+     * have become stable at replicas that the readers have read before.
      */
     final CompletableFuture<Boolean> visible = new CompletableFuture<>();
     /** Completes when the batch is stable or void. */
-    final CompletableFuture<Boolean> gone = new CompletableFuture<>();
+    volatile CompletableFuture<Boolean> gone = new CompletableFuture<>();
 
     volatile CommandBatch batch;
 
@@ -51,6 +51,11 @@ final class HeldBatch {
 
     boolean isTentative() {
         return own != null && applying == null;
+    }
+
+    /** Whether the batch is stable or void, and only holds readers back until the storage has caught up. */
+    boolean isOutdated() {
+        return gone.isDone() && applying == null;
     }
 
     /** Whether a client may have got a reply of the batch, while readers here do not see its writes. */

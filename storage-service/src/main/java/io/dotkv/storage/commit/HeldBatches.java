@@ -136,8 +136,26 @@ public final class HeldBatches {
             if (held.isTentative()) {
                 acceptor.load(held.batch.header());
             } else {
-                end(held);
+                outdate(held);
             }
+        }
+    }
+
+    private void outdate(HeldBatch held) {
+        acceptor.forget(held.batch.id());
+        if (held.applying != null || held.batch.writes().isEmpty()) {
+            end(held);
+        } else {
+            held.gone.complete(true);
+        }
+    }
+
+    /** Leaves tentative batches to the caller. */
+    synchronized void drop(BatchCall.Drop call) {
+        which(held -> !held.isTentative() && call.outdated().contains(held.batch.id())).forEach(this::outdate);
+        for (HeldBatch held : which(each -> each.isOutdated() && call.caughtUp().contains(each.batch.id()))) {
+            held.visible.complete(true);
+            remove(held);
         }
     }
 
@@ -178,6 +196,8 @@ public final class HeldBatches {
                     StorageState.shardOf(batch.header().partitions().first(), shards) % RebuildKeys.SHARD_KINDS);
             held = new HeldBatch(batch, slots, slots.take(), own, clock.monotonicNanos());
             add(held);
+        } else if (held.gone.isDone()) {
+            held.gone = new CompletableFuture<>();
         }
         held.batch = batch;
         shard.alsoPut(held.slots.keyOf(held.slot), batch.encode().array());
@@ -253,7 +273,8 @@ public final class HeldBatches {
         List<BatchCall.HeldHeader> headers = new ArrayList<>();
         for (HeldBatch held : which(test)) {
             held.sinceNanos = isRecovering || held.isInWork() ? nowNanos : held.sinceNanos;
-            headers.add(new BatchCall.HeldHeader(held.batch.header(), held.isTentative(), nowNanos - held.sinceNanos));
+            headers.add(new BatchCall.HeldHeader(
+                    held.batch.header(), held.isTentative(), held.isOutdated(), nowNanos - held.sinceNanos));
         }
         return headers;
     }
@@ -264,6 +285,7 @@ public final class HeldBatches {
         for (BatchId id : Iterables.concat(committed, stable)) {
             HeldBatch held = byId.get(id);
             if (held != null && held.applying == null) {
+                held.isStable |= held.isOutdated();
                 held.applying = new CompletableFuture<>();
                 held.batch.receipts().forEach(receipts::add);
                 due.add(held);

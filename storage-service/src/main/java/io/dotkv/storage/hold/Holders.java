@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * end of a claim      goes      goes      waits      waits
  * QUICK_READ          waits     waits     waits      goes
  * EVICTION            waits     waits     waits      waits
- * PUT                 goes      goes      waits      waits
+ * PUT                 goes      goes      waits(5)   waits
+ * UPDATE              goes      goes      waits      waits
  * DELTA               goes      goes      waits      goes
  * FAR_DELTA           waits(3)  goes      waits      goes
  * EXPORT              goes      goes      waits(4)   waits(4)
@@ -41,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  * (2) unless the command belongs to that program, and the program still takes writes
  * (3) once the holder of the latch has run a command on the key
  * (4) once a batch with changes of the program is being written; until then the engine has only the old rows
+ * (5) until the rows of its batch are withdrawn, which also ends the wait of EXPORT
  * </pre>
  *
  * <p>Three cells prevent deadlocks. An undoable write waits for all claims, because otherwise the end of a claim would
@@ -58,7 +60,7 @@ public final class Holders {
         /** A command that reads from memory on its caller's thread. Instead of waiting, it is queued at the shard. */
         QUICK_READ,
         EVICTION,
-        /** A put, delete or update that begins at this replica. */
+        /** A put or delete that begins at this replica. */
         PUT,
         /** A change of data types. It also waits for a withdrawn batch, which may continue the same own share. */
         UPDATE,

@@ -94,8 +94,8 @@ class BatchesOnTheWireTest {
     @Test
     void theCallsOfARecoveryCross() {
         List<BatchCall.HeldHeader> held = List.of(
-                new BatchCall.HeldHeader(new BatchHeader(ID, TERMS, WRITE), true, 13),
-                new BatchCall.HeldHeader(new BatchHeader(EARLIER, TERMS, null), false, 0));
+                new BatchCall.HeldHeader(new BatchHeader(ID, TERMS, WRITE), true, false, 13),
+                new BatchCall.HeldHeader(new BatchHeader(EARLIER, TERMS, null), false, true, 0));
 
         wire.cross(new BatchCall.ListHeld(deadline), held);
         wire.cross(new BatchCall.ListHeld(deadline), List.of());
@@ -115,6 +115,7 @@ class BatchesOnTheWireTest {
                 new BatchCall.Accepted(12, List.of(WRITE), RECEIPTS, Long.MAX_VALUE));
         wire.cross(new BatchCall.NoteFull(new PartitionId(0), deadline), true);
         wire.cross(new BatchCall.Undo(List.of(ID, EARLIER), deadline), true);
+        wire.cross(new BatchCall.Drop(List.of(ID), List.of(EARLIER), deadline), true);
         wire.cross(new BatchCall.Open(TERM, EPOCHS, RECEIPTS, 14, deadline), true);
     }
 

@@ -4,6 +4,7 @@ import com.google.common.collect.Lists;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.proto.storage.v1.CallBatchRequest;
 import io.dotkv.proto.storage.v1.CallBatchResponse;
+import io.dotkv.proto.storage.v1.DropBatches;
 import io.dotkv.proto.storage.v1.FetchedBatch;
 import io.dotkv.proto.storage.v1.FindReceipt;
 import io.dotkv.proto.storage.v1.HeldBatches;
@@ -36,6 +37,10 @@ public final class BatchCallCodec {
             case BatchCall.Accept it -> request.setPlacement(it.placement()).setAccept(RecoveryCodec.encode(it));
             case BatchCall.Undo it ->
                 request.setUndo(UndoBatches.newBuilder().addAllBatches(Lists.transform(it.ids(), BatchCodec::encode)));
+            case BatchCall.Drop it ->
+                request.setDrop(DropBatches.newBuilder()
+                        .addAllOutdated(Lists.transform(it.outdated(), BatchCodec::encode))
+                        .addAllCaughtUp(Lists.transform(it.caughtUp(), BatchCodec::encode)));
             case BatchCall.Open it -> request.setOpen(RecoveryCodec.encode(it));
             case BatchCall.NoteFull it -> request.setNoteFull(it.partition().number());
             case BatchCall.ListHeld _ -> request.setListHeld(ListHeldBatches.getDefaultInstance());
@@ -81,6 +86,13 @@ public final class BatchCallCodec {
                                 AlgebraCodec.decodeAll(request.getUndo().getBatchesList(), BatchCodec::decode),
                                 deadlineNanos),
                         response::setUndone);
+            case DROP ->
+                new ReceivedCall<>(
+                        new BatchCall.Drop(
+                                AlgebraCodec.decodeAll(request.getDrop().getOutdatedList(), BatchCodec::decode),
+                                AlgebraCodec.decodeAll(request.getDrop().getCaughtUpList(), BatchCodec::decode),
+                                deadlineNanos),
+                        response::setDropped);
             case OPEN ->
                 new ReceivedCall<>(RecoveryCodec.decode(request.getOpen(), deadlineNanos), response::setOpened);
             case NOTE_FULL ->
@@ -114,6 +126,7 @@ public final class BatchCallCodec {
             case BatchCall.Accept it
             when response.hasAccepted() -> it.answeredWith(RecoveryCodec.decode(response.getAccepted()));
             case BatchCall.Undo it when response.hasUndone() -> it.answeredWith(response.getUndone());
+            case BatchCall.Drop it when response.hasDropped() -> it.answeredWith(response.getDropped());
             case BatchCall.NoteFull it when response.hasNoted() -> it.answeredWith(response.getNoted());
             case BatchCall.Open it when response.hasOpened() -> it.answeredWith(response.getOpened());
             case BatchCall.ListHeld it

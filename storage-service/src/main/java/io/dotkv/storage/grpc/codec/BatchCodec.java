@@ -128,6 +128,7 @@ public final class BatchCodec {
                 .setName(encode(header.id()))
                 .putAllTerms(byNumber(header.terms(), BatchCodec::encode))
                 .setTentative(held.isTentative())
+                .setOutdated(held.isOutdated())
                 .setAgeNanos(held.ageNanos());
         if (header.firstWrite() != null) {
             message.setFirstWrite(encode(header.firstWrite()));
@@ -146,6 +147,7 @@ public final class BatchCodec {
                         ImmutableSortedMap.copyOfSorted(terms),
                         held.hasFirstWrite() ? decode(held.getFirstWrite()) : null),
                 held.getTentative(),
+                held.getOutdated(),
                 held.getAgeNanos());
     }
 
