@@ -180,7 +180,13 @@ public final class FailureMessages {
     public static Failure refused(String subject, NodeId node, Refusal refusal) {
         String told = subject + " was not done: node " + node + " refused it, " + quoted(refusal.detail()) + ". ";
         return switch (refusal.reason()) {
-            case STALE_PLACEMENT -> new Failure(Reason.LAYOUT_CHANGED, told + "That is temporary. Retry.");
+            case STALE_PLACEMENT ->
+                new Failure(
+                        Reason.LAYOUT_CHANGED,
+                        refusal.cause() != Refusal.Cause.NONE
+                                ? told + "That ends when a home of commands reaches a majority. Retry."
+                                : told + "The layout has changed to version " + refusal.placement()
+                                        + " and this node has not received it yet. Retry.");
             case CONTEXT_FROM_NOWHERE ->
                 new Failure(
                         Reason.CONTEXT_FROM_NOWHERE,

@@ -270,7 +270,6 @@ class WriteCoordinationTest {
         Failure failure = notApplied(started(Consistency.QUORUM, 0b111).ended(refused(Reason.STALE_PLACEMENT)))
                 .failure();
         assertThat(failure.reason()).isEqualTo(Failure.Reason.LAYOUT_CHANGED);
-        assertThat(failure.message()).endsWith("That is temporary. Retry.");
         assertThat(failure.message()).contains("version 9");
     }
 

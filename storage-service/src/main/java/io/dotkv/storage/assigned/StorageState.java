@@ -253,11 +253,13 @@ public final class StorageState {
     }
 
     public Refusal homeMoves() {
-        return refuse(Refusal.Reason.STALE_PLACEMENT, "the home of commands moves away from node " + assignment.node());
+        return refuse(Refusal.Reason.STALE_PLACEMENT, "the home of commands moves away from node " + assignment.node())
+                .because(Refusal.Cause.HOME_NOT_READY);
     }
 
     public Refusal recovers() {
-        return refuseHere(Refusal.Reason.STALE_PLACEMENT, "the replicas have yet to decide on earlier commands");
+        return refuseHere(Refusal.Reason.STALE_PLACEMENT, "the replicas have yet to decide on earlier commands")
+                .because(Refusal.Cause.HOME_NOT_READY);
     }
 
     public Refusal epochEnded() {

@@ -222,7 +222,9 @@ final class CommandSteps {
             return null;
         } else if (writes(command) && !open.mayWriteAt(replica)) {
             throw new NotServedException(
-                    Refusal.Reason.STALE_PLACEMENT, "the replicas have yet to decide on earlier commands");
+                    Refusal.Reason.STALE_PLACEMENT,
+                    Refusal.Cause.HOME_NOT_READY,
+                    "the replicas have yet to decide on earlier commands");
         }
         boolean seesOtherWrite =
                 replica.commands().isStaged(key) && !open.program().hasWritten(key);
