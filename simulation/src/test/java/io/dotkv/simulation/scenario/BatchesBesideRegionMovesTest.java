@@ -15,8 +15,10 @@ import io.dotkv.simulation.TamperedStorage;
 import io.dotkv.simulation.machine.FaultHooks;
 import io.dotkv.storage.api.BatchCall;
 import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
+import io.dotkv.storage.api.TermState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -32,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("simulation")
 class BatchesBesideRegionMovesTest {
     private final List<String> crossings = new ArrayList<>();
+    private final List<TermState> termsOfDonors = new ArrayList<>();
     private boolean holdsMove;
     private boolean losesNews;
     private boolean losesBatches;
@@ -63,6 +66,12 @@ class BatchesBesideRegionMovesTest {
                         return losesNews && !isFar && node.name().startsWith("us") ? BatchFaults.lost() : real.call(call);
                     })
                     .on(Requests.Clocks.class, call -> holdsMove && isFar && caller.name().startsWith("eu") ? BatchFaults.lost() : real.call(call))
+                    .on(Requests.Absorb.class, call -> {
+                        if (call.message() instanceof PullMessage.End end && !end.terms().equals(TermState.NONE)) {
+                            termsOfDonors.add(end.terms());
+                        }
+                        return real.call(call);
+                    })
                     .on(Requests.Apply.class, call -> losesDeltas ? BatchFaults.lost() : real.call(call))
                     .on(BatchCall.FindReceipt.class, call -> isFar ? real.call(call) : BatchFaults.lost())
                     .on(
@@ -162,6 +171,18 @@ class BatchesBesideRegionMovesTest {
         c.awaitMoves();
 
         assertThat(c.await(run("us2", "get k"))).isEqualTo(Reply.text("2"));
+    }
+
+    @Test
+    void aNewRegionGetsNoTermsOfItsDonors() {
+        c = SimulatedCluster.of(SimulatedCluster.Setup.ofRegions("eu=3").withNodesIn("us", 1).with(faults));
+        c.commanded("k");
+        c.await(run("eu1", "incr k"));
+        c.setCounts("us=1");
+        c.awaitMoves();
+
+        assertThat(c.node("us1").rows(Bytes.utf8("k"))).hasSize(1);
+        assertThat(termsOfDonors).isEmpty();
     }
 
     private CompletionStage<Reply> run(String node, String line) {
