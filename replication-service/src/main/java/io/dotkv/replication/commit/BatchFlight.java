@@ -1,9 +1,14 @@
 package io.dotkv.replication.commit;
 
 import com.google.common.collect.Iterables;
+import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.epoch.Electorates;
 import io.dotkv.storage.api.CommandBatch;
 import java.util.BitSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.IntPredicate;
 
 /**
  * The way of one batch from its seal until it is stable. The sets have the numbers of members. One thread at a time.
@@ -23,6 +28,10 @@ final class BatchFlight {
     final BitSet full = new BitSet();
 
     final BitSet applied = new BitSet();
+
+    /** By member, the partitions in which it had no vote when it took the batch. */
+    private final Map<Integer, Set<PartitionId>> catchingUp = new TreeMap<>();
+
     BatchQuorum quorum;
     /** An answer counts only if no fence has been doubted, and no placement has changed, since its call was sent. */
     int round;
@@ -73,6 +82,23 @@ final class BatchFlight {
 
     int home() {
         return batch.id().origin().node();
+    }
+
+    void noteCatchingUp(int member, Set<PartitionId> partitions) {
+        if (partitions.isEmpty()) {
+            catchingUp.remove(member);
+        } else {
+            catchingUp.put(member, partitions);
+        }
+    }
+
+    /** Whether the holds of these members commit the batch. One that has lost its disk may have lost a promise. */
+    boolean isCommittedBy(IntPredicate holds) {
+        return quorum.isReachedBy(holds)
+                && (catchingUp.isEmpty()
+                        || Iterables.all(batch.header().partitions(), partition -> electorates
+                                .of(partition)
+                                .knowAll(holds, member -> !catchingUp.getOrDefault(member, Set.of()).contains(partition))));
     }
 
     /** Counts a hold. Returns false if the other replicas have to be asked again. */

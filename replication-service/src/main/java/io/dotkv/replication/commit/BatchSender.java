@@ -231,6 +231,7 @@ public final class BatchSender {
             tell(flight, member, nowNanos);
         }
         if (outcome instanceof Outcome.Done<BatchCall.Ack>(BatchCall.Ack ack)) {
+            flight.noteCatchingUp(member, ack.catchingUp());
             held(flight, member, ack.fence(), round, nowNanos);
             return;
         }
@@ -263,7 +264,7 @@ public final class BatchSender {
         boolean isSettled = flight.held(member, fence, round);
         if (flight.phase == Phase.PROPOSED && !isSettled) {
             propose(flight, nowNanos);
-        } else if (flight.phase == Phase.PROPOSED && flight.quorum.isReachedBy(flight.holders::get)) {
+        } else if (flight.phase == Phase.PROPOSED && flight.isCommittedBy(flight.holders::get)) {
             committedNanos = nowNanos;
             enter(flight, Phase.COMMITTED, nowNanos);
         }
@@ -346,7 +347,7 @@ public final class BatchSender {
     private boolean mayProceed(BatchFlight flight, long nowNanos) {
         Electorates electorates = recoveries.electorates();
         return nowNanos - flight.beganNanos < CALL_NANOS
-                && flight.quorum.isReachedBy(member ->
+                && flight.isCommittedBy(member ->
                         electorates.responds(member) && (flight.holders.get(member) || flight.asked.get(member)));
     }
 }

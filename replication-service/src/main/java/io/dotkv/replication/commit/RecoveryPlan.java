@@ -32,18 +32,13 @@ import org.jspecify.annotations.Nullable;
 public record RecoveryPlan(SortedSet<PartitionId> further, List<BatchId> kept, List<BatchHeader> doubtful) {
 
     /**
-     * Whether these members are enough for a step. A replica that catches up may have lost batches and terms. But if
-     * all replicas have answered, there is nothing more to learn.
+     * Whether these members are enough for a step. A replica that catches up may have lost batches and terms.
      *
      * @param promises by member
      */
     public static boolean suffice(Collection<Electorate> electorates, Map<Integer, BatchCall.Prepared> promises) {
-        return electorates.stream().allMatch(each -> {
-            long answered = each.which(promises::containsKey);
-            return each.joint().isReachedBy(answered)
-                    && ((each.majority().group() & ~answered) == 0
-                            || each.meetsEachMajority(member -> votes(promises.get(member), each)));
-        });
+        return electorates.stream().allMatch(each -> each.joint().isReachedBy(each.which(promises::containsKey))
+                && each.knowAll(promises::containsKey, member -> votes(promises.get(member), each)));
     }
 
     private static boolean votes(BatchCall.@Nullable Prepared promise, Electorate electorate) {

@@ -57,6 +57,14 @@ public record Electorate(PartitionId partition, long placement, List<Integer> me
         return set;
     }
 
+    /**
+     * Whether these members know all that a majority has stored. A replica without a vote may have lost something. But
+     * if all replicas have answered, there is nothing more to learn.
+     */
+    public boolean knowAll(IntPredicate hasAnswered, IntPredicate votes) {
+        return (majority.group() & ~which(hasAnswered)) == 0 || meetsEachMajority(hasAnswered.and(votes));
+    }
+
     /** Whether the members that pass a test have a replica in common with each majority. */
     public boolean meetsEachMajority(IntPredicate test) {
         return !majority.isReachedBy(~which(test));

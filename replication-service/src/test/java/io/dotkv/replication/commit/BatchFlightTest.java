@@ -11,6 +11,7 @@ import io.dotkv.storage.api.BatchId;
 import io.dotkv.storage.api.CommandBatch;
 import io.dotkv.storage.api.Term;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Which holds count for a batch of member 1. */
@@ -34,6 +35,14 @@ class BatchFlightTest {
         flight.held(3, fence, flight.round);
 
         assertThat(flight.holders.stream()).containsExactly(3);
+    }
+
+    @Test
+    void aReplicaWithoutAVoteMakesNoMajority() {
+        flight.noteCatchingUp(2, Set.of(FIRST));
+
+        assertThat(flight.isCommittedBy(member -> member != 3)).isFalse();
+        assertThat(flight.isCommittedBy(member -> member != 2)).isTrue();
     }
 
     @Test

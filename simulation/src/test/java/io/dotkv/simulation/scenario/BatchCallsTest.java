@@ -166,7 +166,7 @@ class BatchCallsTest {
         c.passUntil(() -> c.node("n2").agreed().retirements().floorOf(origin.node()) > origin.boot());
         c.pass(SECOND);
 
-        assertThat(refusalOf(sent.getFirst()).reason()).isEqualTo(Refusal.Reason.RETIRED);
+        assertThat(refusalOf(sent.getFirst())).matches(refusal -> refusal.reason() == Refusal.Reason.RETIRED);
     }
 
     @Test
@@ -205,6 +205,8 @@ class BatchCallsTest {
 
         assertThat(call("n2", new Requests.Clocks(Set.of(c.partitionOf("k")))).map(all -> all.getFirst().voting()))
                 .isEqualTo(Outcome.done(!isDamaged));
+        var hold = new BatchCall.Replicate(c.layout().version(), batch.in(new Term(1_000, 1)), List.of(), List.of(), false, 0);
+        assertThat(call("n2", hold).map(ack -> ack.catchingUp().isEmpty())).isEqualTo(Outcome.done(!isDamaged));
     }
 
     /** Node n2 is cut off, and finds these records of batches on its disk. */

@@ -5,6 +5,7 @@ enum BrokenRule {
     NONE(Needs.NOTHING),
     PROMISES_DURING_LEASE(Needs.CUTS),
     LEASE_OUTLASTS_SLEEP(Needs.PAUSES),
+    READS_WITHOUT_LEASE(Needs.PAUSES),
     READS_BEFORE_RECOVERY(Needs.NOTHING),
     /** A home that inherits an epoch of its own does not recover again. */
     INHERITS_ITS_RECOVERY(Needs.FAILED_SUCCESSOR),
@@ -22,15 +23,24 @@ enum BrokenRule {
     KEEPS_IN_OLD_TERM(Needs.NOTHING),
     RECOVERS_PART_OF_BATCH(Needs.NOTHING),
     UNDOES_STABLE_BATCH(Needs.NOTHING),
+    /** The acceptor of a home forgets a tentative batch of an earlier term. */
+    FORGETS_TENTATIVE_BATCH(Needs.NOTHING),
+    ACCEPTS_WITHOUT_BATCH(Needs.NOTHING),
+    OUTDATED_BATCH_STAYS(Needs.NOTHING),
     ONLY_HOMES_RECOVER(Needs.NOTHING),
     GET_DOES_NOT_WAIT(Needs.NOTHING),
     LOST_DISK_VOTES(Needs.LOST_DISKS),
+    /** The hold of a replica that has lost its promise counts like any other. */
+    LOST_DISK_COMMITS(Needs.STRANDED_BATCH),
     NO_FENCE(Needs.LOST_HOLD),
     DONOR_DOES_NOT_WAIT(Needs.LOST_DISKS),
     DONOR_SENDS_NO_TERMS(Needs.STRANDED_BATCH),
     IGNORES_PLACEMENT(Needs.STRANDED_BATCH),
     SHRINKS_WITHOUT_RECOVERY(Needs.STRANDED_AMONG_FIVE),
     TAKES_OVER_NO_RECEIPTS(Needs.NOTHING),
+    /** A replica that has not promised the term gives no receipts. */
+    ASKS_ONLY_PROMISERS(Needs.ONE_FAULT),
+    CANCELS_PENDING_CALL(Needs.NOTHING),
     /** A replica that has restarted claims to have all receipts. */
     DENIES_FORGOTTEN_RECEIPTS(Needs.LOST_ANSWER),
     RUNS_CANCELLED_CALL(Needs.NOTHING);
@@ -39,6 +49,7 @@ enum BrokenRule {
 
     private enum Needs {
         NOTHING,
+        ONE_FAULT,
         CUTS,
         PAUSES,
         KILLS,
@@ -61,6 +72,7 @@ enum BrokenRule {
         return replicas > 2
                 && switch (needs) {
                     case NOTHING -> isMixed;
+                    case ONE_FAULT -> world.hasOneFault;
                     case CUTS -> isMixed && faults.areOften(ModelFaults.Kind.ISOLATION, ModelFaults.Kind.SPLIT);
                     case PAUSES -> isMixed && faults.areOften(ModelFaults.Kind.PAUSE);
                     case KILLS -> isMixed && faults.areOften(ModelFaults.Kind.KILL, ModelFaults.Kind.KILL_OF_ALL);

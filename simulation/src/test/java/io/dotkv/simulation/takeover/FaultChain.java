@@ -66,6 +66,9 @@ final class FaultChain {
         command(others.getLast(), true, 3 * SECOND);
         changeReplicas();
         world.time.runFor(Math.max(0, home.pause.untilNanos() - world.nowNanos() - 1));
+        if (odds.oneIn(4)) {
+            world.faults.strike(ModelFaults.Kind.KILL, odds.oneOf(others), MILLI);
+        }
         world.nodes.forEach(node -> node.isDeaf = odds.oneIn(3));
         world.time.runFor(odds.nanosUpTo(500));
     }

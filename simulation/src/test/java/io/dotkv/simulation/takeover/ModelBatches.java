@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -89,7 +90,9 @@ final class ModelBatches implements BatchAcceptor.Changes {
     public void dropped(BatchId id) {
         ModelBatch held = Objects.requireNonNull(byId.get(id));
         if (held.isTentative()) {
-            acceptor.load(held.batch.header());
+            if (!world.has(BrokenRule.FORGETS_TENTATIVE_BATCH)) {
+                acceptor.load(held.batch.header());
+            }
         } else if (held.decided.isDone() || held.runs.isEmpty()) {
             remove(held);
         } else {
@@ -98,7 +101,7 @@ final class ModelBatches implements BatchAcceptor.Changes {
     }
 
     boolean drop(BatchCall.Drop call) {
-        named(call.caughtUp()).stream().filter(ModelBatch::isOutdated).forEach(this::remove);
+        named(call.caughtUp()).stream().filter(held -> held.isOutdated() && !world.has(BrokenRule.OUTDATED_BATCH_STAYS)).forEach(this::remove);
         return true;
     }
 
@@ -168,17 +171,23 @@ final class ModelBatches implements BatchAcceptor.Changes {
             named(List.of(batch.id())).stream().filter(held -> !held.isOwn).forEach(this::apply);
         }
         boolean syncs = batch == null ? call.syncs() : !world.has(BrokenRule.HOLDS_WITHOUT_SYNC);
-        return (syncs ? sync() : ModelStorage.done(true)).thenApply(_ -> Outcome.done(ack(call)));
+        Set<PartitionId> catchingUp = new TreeSet<>();
+        if (batch != null && !world.has(BrokenRule.LOST_DISK_COMMITS)) {
+            catchingUp.addAll(batch.header().partitions());
+            catchingUp.removeAll(Maps.filterValues(storage.replicas, replica -> replica.votes).keySet());
+        }
+        return (syncs ? sync() : ModelStorage.done(true)).thenApply(_ -> Outcome.done(ack(call, catchingUp)));
     }
 
-    private BatchCall.Ack ack(BatchCall.Replicate call) {
+    private BatchCall.Ack ack(BatchCall.Replicate call, Set<PartitionId> catchingUp) {
         CommandBatch batch = call.batch();
         List<ModelBatch> applied = named(call.committed()).stream()
                 .filter(held -> held.isAppliedDurably || world.has(BrokenRule.STABLE_WITHOUT_SYNC))
                 .toList();
         return new BatchCall.Ack(
                 batch == null ? 0 : storage.fenceOf(batch.header().partitions()),
-                Lists.transform(applied, held -> held.batch.id()));
+                Lists.transform(applied, held -> held.batch.id()),
+                catchingUp);
     }
 
     private boolean isStale(long placement, Collection<PartitionId> partitions) {
@@ -255,7 +264,12 @@ final class ModelBatches implements BatchAcceptor.Changes {
             return ModelStorage.stale();
         }
         List<ModelBatch> kept = named(call.kept());
-        if (!acceptor.accept(call.term(), call.partitions(), call.kept(), this)) {
+        List<BatchId> required = world.has(BrokenRule.ACCEPTS_WITHOUT_BATCH)
+                ? Lists.transform(kept, held -> held.batch.id())
+                : call.kept();
+        boolean isAsked = !world.has(BrokenRule.ASKS_ONLY_PROMISERS)
+                || termsOf(call.partitions().first()).promised().equals(call.term());
+        if (!isAsked || !acceptor.accept(call.term(), call.partitions(), required, this)) {
             return ended();
         }
         kept.forEach(held ->

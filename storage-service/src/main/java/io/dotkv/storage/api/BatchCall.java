@@ -1,8 +1,10 @@
 package io.dotkv.storage.api;
 
+import com.google.common.collect.ImmutableSortedSet;
 import io.dotkv.kernel.PartitionId;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
@@ -49,8 +51,15 @@ public sealed interface BatchCall<R> extends StorageCall.Timed<R> {
             long deadlineNanos)
             implements BatchCall<Ack> {}
 
-    /** @param applied those of the committed batches that are applied durably */
-    record Ack(long fence, List<BatchId> applied) {}
+    /**
+     * @param applied those of the committed batches that are applied durably
+     * @param catchingUp the partitions of the batch in which the replica had no vote, and so may lack a promise
+     */
+    record Ack(long fence, List<BatchId> applied, Set<PartitionId> catchingUp) {
+        public Ack(long fence, List<BatchId> applied) {
+            this(fence, applied, ImmutableSortedSet.of());
+        }
+    }
 
     /**
      * Begins a recovery: the storage promises a term for all these partitions, or for none.

@@ -1,5 +1,6 @@
 package io.dotkv.storage.commit;
 
+import com.google.common.collect.ImmutableSortedSet;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Retirements;
@@ -19,6 +20,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -149,12 +151,26 @@ public final class BatchCalls {
     private CompletionStage<Outcome<BatchCall.Ack>> replicate(StorageState state, BatchCall.Replicate call) {
         takeNews(call);
         CommandBatch batch = call.batch();
+        // Read before the hold: a replica gets the terms of its donors before its vote.
+        Set<PartitionId> catchingUp = batch == null ? ImmutableSortedSet.of() : catchingUp(state, batch);
         CompletionStage<Outcome<Boolean>> work = batch != null
                 ? hold(state, call.placement(), batch)
                 : call.syncs() ? sync(state, call.committed()) : done(true);
         return work.thenApply(outcome -> outcome.map(_ -> new BatchCall.Ack(
                 batch == null ? 0 : ports.fenceOf(batch.header().partitions()),
-                held.appliedDurably(call.committed()))));
+                held.appliedDurably(call.committed()),
+                catchingUp)));
+    }
+
+    private static Set<PartitionId> catchingUp(StorageState state, CommandBatch batch) {
+        Set<PartitionId> partitions = new TreeSet<>();
+        for (PartitionId partition : batch.header().partitions()) {
+            Replica replica = state.replicaOf(partition);
+            if (replica == null || !replica.reading().votesLocally()) {
+                partitions.add(partition);
+            }
+        }
+        return partitions;
     }
 
     private CompletionStage<Outcome<Boolean>> sync(StorageState state, List<BatchId> committed) {

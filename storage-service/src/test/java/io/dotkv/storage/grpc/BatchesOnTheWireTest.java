@@ -79,7 +79,7 @@ class BatchesOnTheWireTest {
                 new BatchCall.Work(List.of(BATCH, withoutWrites), List.of(EARLIER), 12, EPOCHS));
         wire.cross(
                 new BatchCall.Replicate(7, BATCH, List.of(EARLIER), List.of(), false, deadline),
-                new BatchCall.Ack(Confirmation.UNKNOWN_FENCE, List.of(EARLIER)));
+                new BatchCall.Ack(Confirmation.UNKNOWN_FENCE, List.of(EARLIER), TERMS.keySet()));
         wire.cross(
                 new BatchCall.Replicate(7, null, List.of(ID), List.of(EARLIER), true, deadline),
                 new BatchCall.Ack(0, List.of()));

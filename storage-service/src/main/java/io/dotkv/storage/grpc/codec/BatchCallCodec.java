@@ -165,11 +165,12 @@ public final class BatchCallCodec {
         return ReplicatedBatch.newBuilder()
                 .setFence(ack.fence())
                 .addAllApplied(Lists.transform(ack.applied(), BatchCodec::encode))
+                .addAllCatchingUp(StorageRequestCodec.numbers(ack.catchingUp()))
                 .build();
     }
 
     private static BatchCall.Ack decode(ReplicatedBatch ack) throws MalformedException {
-        return new BatchCall.Ack(ack.getFence(), AlgebraCodec.decodeAll(ack.getAppliedList(), BatchCodec::decode));
+        return new BatchCall.Ack(ack.getFence(), AlgebraCodec.decodeAll(ack.getAppliedList(), BatchCodec::decode), StorageRequestCodec.partitions(ack.getCatchingUpList()));
     }
 
     private static TakenBatches encode(BatchCall.Work work) {
