@@ -166,7 +166,7 @@ class BatchCallsTest {
         c.passUntil(() -> c.node("n2").agreed().retirements().floorOf(origin.node()) > origin.boot());
         c.pass(SECOND);
 
-        assertThat(refusalOf(sent.getFirst())).matches(refusal -> refusal.reason() == Refusal.Reason.RETIRED);
+        assertThat(refusalOf(sent.getFirst()).reason()).isEqualTo(Refusal.Reason.RETIRED);
     }
 
     @Test

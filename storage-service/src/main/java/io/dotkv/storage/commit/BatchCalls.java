@@ -38,11 +38,17 @@ public final class BatchCalls {
     private final BatchPorts ports;
     private final HeldBatches held;
     private final HomeBatches home;
+    private volatile Retirements retirements = Retirements.NONE;
 
     public BatchCalls(BatchPorts ports) {
         this.ports = ports;
         this.held = ports.held();
         this.home = new HomeBatches(ports);
+    }
+
+    /** Takes those of each assignment, because the state of the storage changes only with the layout. */
+    public synchronized void agreed(Retirements newer) {
+        retirements = newer.version() < retirements.version() ? retirements : newer;
     }
 
     public HomeBatches home() {
@@ -202,7 +208,7 @@ public final class BatchCalls {
     }
 
     private boolean isRetiring(Actor origin) {
-        Retirements agreed = ports.state().assignment().retirements();
+        Retirements agreed = retirements;
         return origin.boot()
                 < agreed.of(origin.node())
                         .map(pending -> pending.first().boot())

@@ -60,7 +60,7 @@ import io.dotkv.storage.shard.ShardDriver;
 import io.dotkv.storage.strict.calls.PaxosCalls;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -312,7 +312,12 @@ public final class LocalStorage implements Storage {
         return readers.answer(() -> {
             try {
                 Outcome<AssignmentAck> outcome = assigned.assume(assignment);
-                Optional.ofNullable(assigned.state()).ifPresent(commands::assigned);
+                if (outcome instanceof Outcome.Done) {
+                    batches.agreed(assignment.retirements());
+                    commands.assigned(
+                            Objects.requireNonNull(assigned.state()),
+                            assignment.retirements().version());
+                }
                 return outcome;
             } catch (DamagedDataException e) {
                 // A replica cannot be opened; the next start rebuilds the files.
