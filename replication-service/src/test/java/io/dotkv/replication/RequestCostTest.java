@@ -184,7 +184,7 @@ class RequestCostTest {
                 false,
                 false,
                 deadline(),
-                staged == null ? null : epochs);
+                staged == null ? null : epochs, true);
     }
 
     private Operation<?> put(int number) {

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * What a command has done.
  *
  * @param copies how many replicas have confirmed its change; 0 if it made none
- * @param delta its change of an ordinary key; null if it made none
+ * @param delta its change of an ordinary key; null if it made none, or if its caller needs none
  */
 public record Executed(
         Reply reply, Effect effect, int copies, @Nullable Delta delta) {

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param mayBeRetry whether the client chose the id, and may have sent it before
  * @param isRetry whether the client has said that it has sent the id before
  * @param epochs collects the epochs of a program; null if the commands rely on no earlier ones
+ * @param needsDeltas whether the result of each change must have its {@linkplain Executed#delta delta}
  */
 public record RunCommands(
         List<? extends KeyRequest> requests,
@@ -41,7 +42,7 @@ public record RunCommands(
         boolean mayBeRetry,
         boolean isRetry,
         long deadlineNanos,
-        @Nullable ProgramEpochs epochs)
+        @Nullable ProgramEpochs epochs, boolean needsDeltas)
         implements Operation<List<Result<Executed>>> {
 
     public static final long LATCH_MILLIS = Requests.Execute.LATCH_MILLIS;
@@ -58,7 +59,7 @@ public record RunCommands(
             @Nullable StagedWrites staged,
             boolean mayBeRetry,
             long deadlineNanos) {
-        this(requests, level, id, holder, instantMillis, staged, mayBeRetry, false, deadlineNanos, null);
+        this(requests, level, id, holder, instantMillis, staged, mayBeRetry, false, deadlineNanos, null, true);
     }
 
     /** Commands that run at each replica's present time, and whose changes are not staged for a later commit. */
@@ -74,12 +75,12 @@ public record RunCommands(
 
     public RunCommands with(List<? extends KeyRequest> others, CommandId firstId, long otherHolder) {
         return new RunCommands(
-                others, level, firstId, otherHolder, instantMillis, staged, mayBeRetry, isRetry, deadlineNanos, epochs);
+                others, level, firstId, otherHolder, instantMillis, staged, mayBeRetry, isRetry, deadlineNanos, epochs, needsDeltas);
     }
 
     public RunCommands retry(boolean marked) {
         return new RunCommands(
-                requests, level, id, holder, instantMillis, staged, mayBeRetry, marked, deadlineNanos, epochs);
+                requests, level, id, holder, instantMillis, staged, mayBeRetry, marked, deadlineNanos, epochs, needsDeltas);
     }
 
     @Override

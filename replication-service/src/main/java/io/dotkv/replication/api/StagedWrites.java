@@ -38,7 +38,8 @@ public final class StagedWrites {
     private final List<Write> writes = new ArrayList<>();
     private final Map<Key, NodeId> origins = new HashMap<>();
     private final boolean isAtomic;
-    private long bytes;
+    private int folded;
+private long bytes;
     private @Nullable NodeId givenUpAt;
 
     /** @param isAtomic whether all commands must run at one node, so that there is only one part */
@@ -61,7 +62,11 @@ public final class StagedWrites {
     }
 
     public synchronized void add(Write write) {
-        writes.add(write);
+        if (write.execution.isFolded()) {
+ folded++;
+} else {
+ writes.add(write);
+}
         origins.put(write.command.key(), write.origin);
         bytes += write.command.sizeBytes() + write.execution.weightBytes();
     }
@@ -83,7 +88,7 @@ public final class StagedWrites {
         return writes.isEmpty();
     }
 
-    /** The writes, in the order in which they were made. */
+    /** The writes that have a delta, in the order in which they were made. */
     public synchronized List<Write> all() {
         return List.copyOf(writes);
     }
@@ -98,11 +103,11 @@ public final class StagedWrites {
 
     /** Whether the writes take less than a sixteenth of what a commit may have. */
     public synchronized boolean isSmall() {
-        return writes.size() < MAX_ATOMIC_WRITES / 16 && bytes < MAX_ATOMIC_BYTES / 16;
+        return writes.size() + folded < MAX_ATOMIC_WRITES / 16 && bytes < MAX_ATOMIC_BYTES / 16;
     }
 
     /** Whether the writes must be committed before the program goes on. This bounds their memory. */
     public synchronized boolean isFull() {
-        return writes.size() >= MAX_ATOMIC_WRITES || bytes >= MAX_ATOMIC_BYTES;
+        return writes.size() + folded >= MAX_ATOMIC_WRITES || bytes >= MAX_ATOMIC_BYTES;
     }
 }

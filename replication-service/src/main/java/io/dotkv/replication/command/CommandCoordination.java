@@ -218,7 +218,7 @@ final class CommandCoordination {
         Set<Key> changed = new LinkedHashSet<>();
         for (int at = 0; at < executions.size(); at++) {
             Key key = commands.get(from + at).key();
-            boolean hasChanged = executions.get(at).delta() != null;
+            boolean hasChanged = executions.get(at).hasWritten();
             if (commands.get(from + at) instanceof Command command
                     && command.readsOldValue()
                     && (executions.get(at).unconfirmed() != null || changed.contains(key))) {
@@ -254,7 +254,7 @@ final class CommandCoordination {
      * has not seen. Commands of no program run again if they have changed nothing.
      */
     List<CommandEffect> unconfirmed(List<Execution> executions, String why, long nowNanos) {
-        boolean isUnchanged = executions.stream().allMatch(execution -> execution.delta() == null);
+        boolean isUnchanged = executions.stream().noneMatch(Execution::hasWritten);
         sent = 0;
         trouble = why;
         if (!beginsNoMore && !(isUnchanged && sequence.operation().epochs() == null)) {
@@ -551,6 +551,7 @@ final class CommandCoordination {
         Mode mode = new Mode(retries, sequence.durability())
                 .in(epoch)
                 .withIf(isBatched, Option.BATCHED)
+.withIf(isBatched && !sequence.isStaged() && targets.allowsFolding(sequence.operation()), Option.FOLDS)
                 .withIf(route.acceptsLag(), Option.ACCEPTS_LAG)
                 .withIf(targets.isLocal(), Option.LOCAL)
                 .withIf(hasAsked, Option.HAS_ASKED)
@@ -614,7 +615,9 @@ final class CommandCoordination {
         if (DROPPED.equals(execution.reply())) {
             hasFailed = true;
             return new Result.NotApplied<>(tooManyReplies(subjectOf(commands.get(index))));
-        } else if (execution.delta() == null) {
+        } else if (execution.isFolded()) {
+ return new Result.Done<>(executed(execution, targets.majorityOf(targets.partitionOf(commands.get(index).key()))));
+} else if (execution.delta() == null) {
             return new Result.Done<>(executed(execution, 0));
         }
         return switch (delivery) {

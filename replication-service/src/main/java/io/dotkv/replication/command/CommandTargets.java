@@ -1,5 +1,6 @@
 package io.dotkv.replication.command;
 
+import io.dotkv.replication.api.RunCommands;
 import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.LatchRequest;
 import io.dotkv.kernel.Key;
@@ -92,5 +93,15 @@ interface CommandTargets {
     /** How many replicas a committed batch has; 0 if its changes also have to be sent to further ones. */
     default int copiesOfBatch(PartitionId partition) {
         return 0;
+    }
+
+    /** Whether the deltas of batched commands are of no use to their coordinator. */
+    default boolean allowsFolding(RunCommands operation) {
+        return false;
+    }
+
+    /** How many replicas have to hold a batch. */
+    default int majorityOf(PartitionId partition) {
+        return 1;
     }
 }

@@ -58,6 +58,7 @@ final class DirectStep extends Timers.Alarm {
             return otherwise.run(new CommandSequence(operation, 1));
         }
         Topology topology = targets.topology();
+boolean isBatched = !epoch.isNone() && targets.usesBatches();
         DirectStep step = new DirectStep(operation, topology.all().getFirst(), port, otherwise);
         step.own.execute(
                 new Requests.Execute(
@@ -70,7 +71,7 @@ final class DirectStep extends Timers.Alarm {
                                         Requests.Execute.Retries.NONE,
                                         operation.staged() == null ? Durability.AT_ONCE : Durability.UNDOABLE)
                                 .in(epoch)
-                                .withIf(!epoch.isNone() && targets.usesBatches(), Option.BATCHED)
+                                .withIf(isBatched, Option.BATCHED).withIf(isBatched && targets.allowsFolding(operation), Option.FOLDS)
                                 .withIf(targets.isLocal(), Option.LOCAL)
                                 .withIf(!targets.isSingleNode(), Option.MAY_LACK_EXPIRY),
                         operation.deadlineNanos()),
@@ -161,7 +162,7 @@ final class DirectStep extends Timers.Alarm {
             int at = results.size();
             StagedWrites staged = operation.staged();
             // A single read has a delta if its batch has marked expired values.
-            if (execution.delta() != null && staged != null) {
+            if (execution.hasWritten() && staged != null) {
                 staged.add(new StagedWrites.Write((Command) operation.requests().get(at), own.node(), execution));
             }
             results.add(new Result.Done<>(new Executed(execution.reply(), execution.effect(), 0, execution.delta())));

@@ -382,7 +382,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
      * seen. Changes are sent on without that second wait, so that the writes of a busy key share their round trips.
      */
     private void confirm(CommandEffect.Execute call, List<? extends KeyRequest> ran, List<Execution> executions) {
-        boolean hasChanged = Iterables.any(executions, each -> each.delta() != null);
+        boolean hasChanged = Iterables.any(executions, Execution::hasWritten);
         List<Use> ofCall = targets.usesOf(ran, call.mode().epoch());
         List<Use> uses = epochs.with(
                 hasChanged && lostUses.containsKey(call.node())

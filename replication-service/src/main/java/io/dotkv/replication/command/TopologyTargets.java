@@ -1,5 +1,6 @@
 package io.dotkv.replication.command;
 
+import io.dotkv.replication.api.RunCommands;
 import com.google.common.collect.ImmutableSet;
 import io.dotkv.cluster.api.layout.Placement;
 import io.dotkv.cluster.api.layout.Regions;
@@ -187,7 +188,13 @@ record TopologyTargets(Topology topology, Consistency level, LagCheck lag, Homes
         return topology.hasRegions() || needsAll() ? 0 : majorityOf(partition);
     }
 
-    int majorityOf(PartitionId partition) {
+    @Override
+    public boolean allowsFolding(RunCommands operation) {
+        return !operation.needsDeltas() && !topology.hasRegions() && !needsAll();
+    }
+
+    @Override
+    public int majorityOf(PartitionId partition) {
         return topology.ranked(partition, level).size() / 2 + 1;
     }
 

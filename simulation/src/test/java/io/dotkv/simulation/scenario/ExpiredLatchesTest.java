@@ -56,7 +56,7 @@ class ExpiredLatchesTest {
                             run.mayBeRetry(),
                             run.isRetry(),
                             run.deadlineNanos(),
-                            untimed)
+                            untimed, true)
                     : operation;
         }
     }

@@ -129,7 +129,7 @@ class ProgramPartsTest {
                 run.mayBeRetry(),
                 run.isRetry(),
                 run.deadlineNanos(),
-                run.epochs());
+                run.epochs(), true);
     }
 
     private KeyRequest insteadOf(KeyRequest request) {

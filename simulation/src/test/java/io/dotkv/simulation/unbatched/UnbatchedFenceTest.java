@@ -514,7 +514,7 @@ class UnbatchedFenceTest {
                         false,
                         false,
                         c.node(node).deadlineNanos(),
-                        epochs))
+                        epochs, true))
                 .thenApply(result -> result.flatMap(List::getFirst))
                 .thenApply(result -> result instanceof Result.Done<Executed>(Executed done)
                         ? done.reply()

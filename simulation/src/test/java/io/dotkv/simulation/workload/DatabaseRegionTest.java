@@ -324,7 +324,7 @@ class DatabaseRegionTest {
                         false,
                         false,
                         node.deadlineNanos(),
-                        program));
+                        program, true));
     }
 
     private void begin(String region) {

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a command has done at the replica that ran it.
  *
- * @param delta the change, to be sent to the other replicas once it is durable at this one; null if there is none
+ * @param delta the change, to be sent to the other replicas once it is durable at this one; null if there is none,
+ *     or if it is {@linkplain #isFolded folded}
  * @param requestId is sent to the other replicas with the change, so that they recognize a retry of the command; empty
  *     if there is no change, or the change is stored without a write id
  * @param fence the fence with which the replica confirms the change, as in {@link Confirmation#fence};
@@ -40,6 +41,20 @@ public record Execution(
     /** An execution whose change is not durable yet. */
     public static Execution staged(Reply reply, Executed.Effect effect, Delta delta, String requestId) {
         return new Execution(reply, effect, delta, requestId, Confirmation.UNKNOWN_FENCE);
+    }
+
+    /** An execution whose change becomes part of a later write of its batch. */
+    public static Execution folded(Reply reply, Executed.Effect effect) {
+        return new Execution(reply, effect, null, "", 0);
+    }
+
+    public boolean isFolded() {
+        return delta == null && effect != Executed.Effect.NONE;
+    }
+
+    /** Whether the command has written anything. */
+    public boolean hasWritten() {
+        return delta != null || isFolded();
     }
 
     @SuppressWarnings("ReferenceEquality")

@@ -440,7 +440,12 @@ public final class Requests {
             /**
              * The home runs the commands only after its recovery, and commits their changes in a {@link CommandBatch}.
              */
-            BATCHED
+            BATCHED,
+
+            /**
+             * The coordinator needs no deltas. So the home may fold the changes of a key in a batch into one write.
+             */
+            FOLDS
         }
 
         /**

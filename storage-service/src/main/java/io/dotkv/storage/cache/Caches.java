@@ -195,7 +195,9 @@ public final class Caches {
         Delta delta = execution.delta();
         if (delta != null) {
             wrote(delta);
-        }
+        } else if (execution.isFolded()) {
+ wrote(key, command.sizeBytes());
+}
         boolean counts = share != null && share.ranking() == CacheRule.Ranking.LFU;
         if (execution.effect() == Executed.Effect.DELETED) {
             uses.get().forget(key);

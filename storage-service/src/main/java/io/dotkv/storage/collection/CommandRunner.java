@@ -1,5 +1,6 @@
 package io.dotkv.storage.collection;
 
+import java.util.function.Predicate;
 import com.google.common.primitives.Longs;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
@@ -158,22 +159,68 @@ public final class CommandRunner {
      * @throws NotServedException if the command cannot run here at present
      */
     public Execution run(Command command, Attempt attempt) {
+        return run(command, attempt, null);
+    }
+
+    /**
+     * The same for a command of a batch or program, whose change may be folded instead.
+     *
+     * @throws OpenKeys.MustSealException if the command has to run again after a {@link #seal}
+     */
+    public Execution run(Command command, Attempt attempt, @Nullable OpenKeys keys) {
         HotRows hot = ports.rows().hotRows();
         // Rows that scripts read are cached: the next script of a job queue reads what this one has written.
         hot.keepEveryRead(attempt.mode.isUndoable());
         try {
-            return stage(command, attempt);
-        } finally {
+            Execution execution = stage(command, attempt, keys);
+ if (keys != null) {
+ keys.ran(command, execution);
+ }
+ return execution;
+ } finally {
             hot.keepEveryRead(false);
         }
     }
 
-    private Execution stage(Command command, Attempt attempt) {
+    /**
+     * Stages the net edit of an open key. Returns null if that changes nothing.
+     *
+     * @throws NotServedException if nothing could be staged. The key then stays open
+     */
+    public @Nullable Delta seal(Key key, OpenKeys keys) {
+        OpenKey open = Objects.requireNonNull(keys.get(key));
+        Attempt attempt = open.attempt();
+        ports.rows().hotRows().keepEveryRead(attempt.mode.isUndoable());
+        try (StoredKey state = open(key, attempt)) {
+            Edit edit = open.editFor(state);
+            Delta delta = edit.isEmpty()
+                    ? null
+                    : new Change(key, state, edit, attempt).planned(Reply.OK, Row.EMPTY, EarlyExpiries.NONE, PopChanges.NONE);
+            keys.sealed(key);
+            return delta;
+        } finally {
+            ports.rows().hotRows().keepEveryRead(false);
+        }
+    }
+
+    private boolean mayFold(Command command, Attempt attempt) {
+        return attempt.mode.has(Requests.Execute.Option.FOLDS)
+                && attempt.mode.retries() == Requests.Execute.Retries.NONE
+                && attempt.mayAdd
+                && PendingPop.rowOf(command) == null
+                && !ports.history().keeps(command.key());
+    }
+
+    private Execution stage(Command command, Attempt attempt, @Nullable OpenKeys keys) {
         sweep.cancelClearedShares(attempt.own);
         ports.indexes().trim();
         Key key = command.key();
         requireUnknown(requestIdOf(command, attempt), key, attempt);
-        Edit edit = new Edit();
+        OpenKey open = keys == null ? null : keys.get(key);
+ if (open != null && !mayFold(command, attempt)) {
+ throw new OpenKeys.MustSealException();
+ }
+ Edit edit = new Edit();
         StoredKey state = open(key, attempt);
         Key popKey = PendingPop.rowOf(command);
         Row popRow = popKey == null ? Row.EMPTY : ports.row(popKey);
@@ -184,8 +231,16 @@ public final class CommandRunner {
             try (state) {
                 reply = replyOf(
                         isPending ? PendingPop.with(command, popRow.leaves().getFirst()) : command,
-                        new Slot(
-                                state, edit, attempt.nowMillis, attempt.id, maxValueBytes, Slot.writerOf(attempt.own)));
+                        new Slot(open == null ? state : open.over(state), edit, attempt.nowMillis, attempt.id, maxValueBytes, Slot.writerOf(attempt.own)));
+ boolean changes = !(reply instanceof Reply.Failed) && !edit.isEmpty();
+ OpenKey folded = changes && keys != null && mayFold(command, attempt) ? keys.fold(key, state, edit, attempt) : null;
+ if (folded != null) {
+ return Execution.folded(reply, folded.kind() == null ? Executed.Effect.DELETED : Executed.Effect.CHANGED);
+ } else if (open != null && (changes || PendingPop.areDeletedBy(command, edit))) {
+ throw new OpenKeys.MustSealException();
+ } else if (open != null) {
+ return Execution.unchanged(reply);
+ }
                 early = EarlyExpiries.of(state, edit, attempt.homes);
             }
             boolean changesNothing = reply instanceof Reply.Failed || edit.isEmpty();
@@ -224,7 +279,7 @@ public final class CommandRunner {
                         : Execution.unchanged(reply);
             }
             return renewsTooLate(edit, state, attempt)
-                    ? stage(command, attempt.atPresent())
+                    ? stage(command, attempt.atPresent(), keys)
                     : new Change(command, state, edit, attempt).stage(reply, popRow, early, pops);
         } catch (CommandException e) {
             return Execution.unchanged(e.reply());
@@ -279,7 +334,7 @@ public final class CommandRunner {
     private static Reply replyOf(Command command, Slot slot) {
         try {
             return command.run(slot);
-        } catch (NotServedException | LargeCollection.StaleIndexException | EngineException e) {
+        } catch (NotServedException | LargeCollection.StaleIndexException | OpenKeys.MustSealException | EngineException e) {
             throw e;
         } catch (RuntimeException e) {
             LOG.error(
@@ -393,7 +448,22 @@ public final class CommandRunner {
         /** The row of the pending pop that the command begins or ends. It only moves elements, and needs no room. */
         private final @Nullable Key popKey;
 
-        private String requestId;
+        /** Tells the list elements that have no past. */
+ private final Predicate<Bytes> isFresh;
+
+ private String requestId;
+
+ /** For a {@link NetEdit}. */
+ Change(Key key, StoredKey state, Edit edit, Attempt attempt) {
+ this.key = key;
+ this.popKey = null;
+ this.state = state;
+ this.edit = edit;
+ this.attempt = attempt;
+ this.drainsStream = false;
+ this.isFresh = _ -> true;
+ this.requestId = "";
+ }
 
         Change(Command command, StoredKey state, Edit edit, Attempt attempt) {
             this.key = command.key();
@@ -402,7 +472,8 @@ public final class CommandRunner {
             this.edit = edit;
             this.attempt = attempt;
             this.drainsStream = edit.kind() == Kind.STREAM && !command.wakesWaiters();
-            this.requestId = requestIdOf(command, attempt);
+            this.isFresh = name -> FreshElements.isFresh(name, attempt);
+this.requestId = requestIdOf(command, attempt);
         }
 
         Execution stage(Reply reply, Row popRow, EarlyExpiries early, PopChanges pops) {
@@ -506,7 +577,7 @@ public final class CommandRunner {
             if (edit.kind() == Kind.LIST) {
                 fresh.writeBegins(ports.rows().lastIssued(attempt.own));
             }
-            new EditPlanner(state, edit, write, attempt, fresh).plan(strings);
+            new EditPlanner(state, edit, write, attempt, fresh, isFresh).plan(strings);
             if (!write.isInline()) {
                 return write.stage(requestId);
             } else if (write.inline().isEmpty()) {

@@ -48,6 +48,7 @@ final class EditPlanner {
     private final KeyWrite write;
     private final CommandRunner.Attempt attempt;
     private final FreshElements fresh;
+private final Predicate<Bytes> isFresh;
     private final long expiresMillis;
 
     /**
@@ -57,7 +58,8 @@ final class EditPlanner {
      */
     private final ExpiryRole keeping;
 
-    EditPlanner(StoredKey state, Edit edit, KeyWrite write, CommandRunner.Attempt attempt, FreshElements fresh) {
+    EditPlanner(StoredKey state, Edit edit, KeyWrite write, CommandRunner.Attempt attempt, FreshElements fresh, Predicate<Bytes> isFresh) {
+this.isFresh = isFresh;
         this.attempt = attempt;
         this.fresh = fresh;
         this.state = state;
@@ -249,7 +251,7 @@ final class EditPlanner {
      * and do not read such a row.
      */
     private void beginListElement(Bytes name, boolean hasRow) {
-        if (!FreshElements.isFresh(name, attempt)) {
+        if (!isFresh.test(name)) {
             fresh.rewrites();
             if (hasRow && !attempt.mode().storesWriteIds()) {
                 write.element(Kind.LIST, name).remove(_ -> true);

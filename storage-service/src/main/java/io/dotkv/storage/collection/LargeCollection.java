@@ -183,6 +183,19 @@ final class LargeCollection implements AutoCloseable {
         return known.get(key);
     }
 
+    /** Adds the keys of the rows that were read by name, and do not exist. */
+    void addAbsentRowsTo(List<Key> keys) {
+        known.forEach((key, row) -> {
+            if (row.equals(Row.EMPTY)) {
+                keys.add(key);
+            }
+        });
+    }
+
+    void noteAbsent(Key row) {
+        known.put(row, Row.EMPTY);
+    }
+
     List<Leaf> live(Row row) {
         List<Leaf> undeleted = ends.remaining(index.undeleted(row), row);
         return (undeleted.equals(row.leaves()) ? row : new Row(undeleted, row.context()))

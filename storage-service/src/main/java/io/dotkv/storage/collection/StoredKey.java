@@ -63,7 +63,11 @@ public final class StoredKey implements KeyState, AutoCloseable {
         return new StoredKey(() -> row, _ -> null, row.context(), nowMillis);
     }
 
-    boolean isRead() {
+    DotSet clock() {
+ return clock;
+}
+
+boolean isRead() {
         return stored != null;
     }
 

@@ -1,5 +1,8 @@
 package io.dotkv.storage.commit;
 
+import io.dotkv.storage.api.engine.DamagedDataException;
+import io.dotkv.kernel.Key;
+import io.dotkv.storage.replica.store.NotServedException;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Iterables;
 import io.dotkv.kernel.Delta;
@@ -124,6 +127,7 @@ public final class TentativeBatch implements Task {
     @Override
     public @Nullable Replica stage() {
         BatchPorts ports = home.ports();
+ program.replicas().forEach(this::sealKeys);
         if (!isSpoiled && !callers.isEmpty()) {
             CommandBatch batch = new CommandBatch(
                     home.nextId(),
@@ -140,6 +144,22 @@ public final class TentativeBatch implements Task {
             undo();
         }
         return null;
+    }
+
+    private void sealKeys(Replica replica, Shard itsShard) {
+        try {
+            for (Key key : program.openKeysAt(replica).keys()) {
+                Delta delta = home.ports().programs().sealKey(program, key, replica, itsShard);
+                if (delta != null) {
+                    add(replica, delta, "", () -> {});
+                }
+            }
+        } catch (NotServedException e) {
+            e.damaged().ifPresent(home.ports().quarantine()::note);
+            spoil();
+        } catch (DamagedDataException e) {
+            spoil();
+        }
     }
 
     @Override

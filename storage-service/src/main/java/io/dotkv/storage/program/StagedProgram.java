@@ -1,5 +1,8 @@
 package io.dotkv.storage.program;
 
+import io.dotkv.storage.collection.OpenKeys;
+import java.util.HashMap;
+import com.google.common.collect.Iterables;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
@@ -36,7 +39,8 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
     private final List<PackedWrites.Write> writes = new ArrayList<>();
     private final Set<Key> keys = new LinkedHashSet<>();
     private final LinkedHashMap<Replica, Shard> replicas = new LinkedHashMap<>();
-    private final List<Runnable> waiting = new ArrayList<>(0);
+    private final Map<Replica, OpenKeys> openKeys = new HashMap<>();
+private final List<Runnable> waiting = new ArrayList<>(0);
     private volatile State state = State.OPEN;
     private volatile boolean isShown;
     private volatile boolean isSealed;
@@ -44,6 +48,10 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
     private volatile boolean isWithdrawn;
     private long heldBytes;
     private int idleTicks;
+
+ /** How many of the writes are seals of open keys, which the coordinator does not know. */
+ private int seals;
+
     private @Nullable Long withoutTermSinceNanos;
     private ProgramRecords.@Nullable Stored record;
 
@@ -133,7 +141,7 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
         isWithdrawn = true;
     }
 
-    /** @param delta null if the write has failed after it had changed rows */
+    /** @param delta null if the write is folded, or has failed after it had changed rows */
     synchronized void wrote(Key key, @Nullable Delta delta, long bytes) {
         keys.add(key);
         heldBytes += bytes;
@@ -142,7 +150,20 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
         }
     }
 
-    synchronized void uses(Replica replica, Shard shard) {
+    public synchronized OpenKeys openKeysAt(Replica replica) {
+ return openKeys.computeIfAbsent(replica, _ -> new OpenKeys());
+ }
+
+ synchronized void sealedKey() {
+ seals++;
+ }
+
+ /** Whether the coordinator lacks the deltas of some changes. On the threads of all its shards. */
+ synchronized boolean hasFolded() {
+ return seals > 0 || Iterables.any(replicas.sequencedKeySet(), replica -> !openKeysAt(replica).keys().isEmpty());
+ }
+
+ synchronized void uses(Replica replica, Shard shard) {
         replicas.put(replica, shard);
     }
 
@@ -165,7 +186,7 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
 
     /** Whether a commit names this program, and counts as many writes as the program has made here. */
     synchronized boolean isMeantBy(ProgramId id, int count) {
-        return hasId(id) && count == writes.size();
+        return hasId(id) && count == writes.size() - seals;
     }
 
     synchronized boolean hasId(ProgramId id) {

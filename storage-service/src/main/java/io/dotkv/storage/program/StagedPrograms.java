@@ -234,6 +234,34 @@ public final class StagedPrograms implements Holders.Programs {
         }
     }
 
+    /**
+     * Stages the net edit of an open key as a write of its program. On the thread of the shard.
+     *
+     * @return null if that changes nothing
+     * @throws NotServedException if the key stays open
+     */
+    public @Nullable Delta sealKey(StagedProgram program, Key key, Replica replica, Shard shard) {
+        Delta delta;
+        long undoBytes;
+        replica.rollbackLog().beginWrite(program);
+        try {
+            delta = replica.commands().seal(key, program.openKeysAt(replica));
+        } finally {
+            undoBytes = replica.rollbackLog().endWrite();
+            shard.deferAlone(replica);
+        }
+        if (delta != null) {
+            program.sealedKey();
+            note(program, key, delta, undoBytes);
+        }
+        return delta;
+    }
+
+    /** Counts the memory by which an open key of a program has grown. */
+    public void holds(StagedProgram program, Key key, long bytes) {
+        note(program, key, null, bytes);
+    }
+
     private void note(StagedProgram program, Key key, @Nullable Delta delta, long undoBytes) {
         long bytes = undoBytes + (delta == null ? 0 : delta.weightBytes());
         program.wrote(key, delta, bytes);
@@ -285,7 +313,11 @@ public final class StagedPrograms implements Holders.Programs {
      * writes, than the program has here.
      */
     public boolean stageCommit(StagedProgram program, HomeCall.Commit commit) {
-        if (!seal(program, commit.program(), commit.writes())) {
+        if (program.hasFolded()) {
+ // Only a batch brings folded changes to the other replicas.
+ undo(program);
+ }
+ if (!seal(program, commit.program(), commit.writes())) {
             return false;
         }
         program.shown();

@@ -153,7 +153,7 @@ public final class Edit {
         keepsExpiry = true;
     }
 
-    private void change(Kind of, Bytes name, Change change) {
+    public void change(Kind of, Bytes name, Change change) {
         writes(of);
         if (elements == null) {
             elements = new LinkedHashMap<>();

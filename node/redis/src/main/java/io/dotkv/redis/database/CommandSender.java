@@ -111,8 +111,7 @@ record CommandSender(
                 staged,
                 false,
                 false,
-                databases.deadlineNanos(),
-                epochs);
+                databases.deadlineNanos(), epochs, caller.needsDeltas());
     }
 
     /**

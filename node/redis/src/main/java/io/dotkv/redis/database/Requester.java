@@ -152,6 +152,11 @@ public final class Requester {
         return onDone != null || Objects.requireNonNull(context).caller().hasRateLimit();
     }
 
+    /** Whether somebody sees its operations, and tells its writes from others by their events. */
+    boolean needsDeltas() {
+        return onDone != null;
+    }
+
     /** Any thread. */
     boolean hasUserOf(Requester other) {
         RequestContext own = context;

@@ -1,5 +1,6 @@
 package io.dotkv.storage.collection.calls;
 
+import io.dotkv.storage.collection.OpenKeys;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Executed;
@@ -299,10 +300,8 @@ final class CommandSteps {
                         ? new EarlyExpiries.OtherHomes(() -> reachedMillis(found), writes(command))
                         : null);
         Command prepared = replica.holds().claims().prepare(command);
-        Execution execution = batch != null || isUndoable(command)
-                ? runUndoably(found, prepared, attempt)
-                : runInCache(runner, prepared, attempt);
-        execution = execution.replying(replica.holds().claims().corrected(command, execution.reply()));
+        Execution execution = runOnOpenKey(found, prepared, attempt);
+execution = execution.replying(replica.holds().claims().corrected(command, execution.reply()));
         if (!request.mode().epoch().isNone()) {
             // A deferred write is not listed, because the latch of its program hides it.
             Dot seen =
@@ -354,9 +353,40 @@ final class CommandSteps {
         return earlier.execution();
     }
 
-    private Execution runUndoably(StorageState.Found found, Command command, CommandRunner.Attempt attempt) {
-        StagedProgram program =
-                batch != null ? batch.program() : shared.programs().openFor(request.holder(), command.key());
+    /** Runs a command, after the seal of its key if that is open and cannot take it. */
+    private Execution runOnOpenKey(StorageState.Found found, Command command, CommandRunner.Attempt attempt) {
+        Replica replica = found.replica();
+        StagedProgram program = batch != null
+                ? batch.program()
+                : isUndoable(command) ? shared.programs().openFor(request.holder(), command.key()) : null;
+        // A read has passed the holders, so only its own program can have opened the key.
+        StagedProgram writer = request.holder() == 0 ? null : shared.programs().writerOf(command.key());
+        StagedProgram owner = writer != null ? writer : program;
+        if (owner == null) {
+            return runInCache(replica.commands(), command, attempt, null);
+        }
+        OpenKeys keys = owner.openKeysAt(replica);
+        while (true) {
+            long before = keys.weightOf(command.key());
+            try {
+                Execution execution = program == null
+                        ? runInCache(replica.commands(), command, attempt, keys)
+                        : runUndoably(found, command, attempt, program, keys);
+                long grown = keys.weightOf(command.key()) - before;
+                if (grown > 0) {
+                    shared.programs().holds(owner, command.key(), grown);
+                }
+                return execution.isFolded() && batch == null ? execution.undoable(grown) : execution;
+            } catch (OpenKeys.MustSealException e) {
+                Delta sealed = shared.programs().sealKey(owner, command.key(), replica, found.shard());
+                if (sealed != null && batch != null && owner.equals(program)) {
+                    batch.add(replica, sealed, "", () -> {});
+                }
+            }
+        }
+    }
+
+    private Execution runUndoably(StorageState.Found found, Command command, CommandRunner.Attempt attempt, StagedProgram program, OpenKeys keys) {
         if (command.writes() && !shared.programs().hasRoomFor(program)) {
             throw new NotServedException(Refusal.Reason.OVERLOADED, "scripts and transactions hold too much memory");
         }
@@ -365,7 +395,7 @@ final class CommandSteps {
         Execution execution = null;
         long undoBytes;
         try {
-            execution = runInCache(replica.commands(), command, attempt);
+            execution = runInCache(replica.commands(), command, attempt, keys);
         } finally {
             undoBytes = replica.rollbackLog().endWrite();
             if (undoBytes > 0 && batch != null && (execution == null || execution.delta() == null)) {
@@ -386,9 +416,9 @@ final class CommandSteps {
     }
 
     /** Runs a command. If its database has a memory limit, and so is a cache that evicts keys, that limit applies. */
-    private Execution runInCache(CommandRunner runner, Command command, CommandRunner.Attempt attempt) {
+    private Execution runInCache(CommandRunner runner, Command command, CommandRunner.Attempt attempt, @Nullable OpenKeys keys) {
         try {
-            Execution execution = runner.run(command, attempt);
+            Execution execution = runner.run(command, attempt, keys);
             shared.caches().ran(command, attempt.id(), execution);
             return Caches.asksForUse(command) && !(execution.reply() instanceof Reply.Nil)
                     ? execution.replying(shared.caches().useOf(command, runner.row(command.key())))

@@ -255,7 +255,7 @@ final class CommandTask implements Task {
             batch.leaveLate();
         }
         CallTicket ticket = request.ticket();
-        boolean hasChanged = Iterables.any(done, each -> each.delta() != null);
+        boolean hasChanged = Iterables.any(done, Execution::hasWritten);
         var _ = batch.join(
                         ticket != null && hasChanged
                                 ? List.of(ReceiptReplies.receiptOf(ticket, untilLastWrite()))

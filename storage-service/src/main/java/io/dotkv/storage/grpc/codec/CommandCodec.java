@@ -57,7 +57,7 @@ public final class CommandCodec {
                 .setTimeoutMicros(TimeLimits.microsLeft(request.deadlineNanos(), nowNanos));
         EpochCodec.encode(request.mode().epoch(), message::setEpoch);
         if (request.mode().has(Option.BATCHED)) {
-            message.setBatched(true).setWithoutWriteIds(request.mode().retries() == Retries.NONE);
+            message.setBatched(true).setWithoutWriteIds(request.mode().retries() == Retries.NONE).setFolds(request.mode().has(Option.FOLDS));
         }
         if (request.ticket() != null) {
             message.setTicket(BatchCodec.encode(request.ticket()));
@@ -88,7 +88,7 @@ public final class CommandCodec {
                         request.getMayBeRetry() ? Retries.THIS_ONE : later,
                         request.getDeferred() && request.getUndoable() ? Durability.UNDOABLE : Durability.AT_ONCE)
                 .withIf(request.getAcceptsLag(), Option.ACCEPTS_LAG)
-                .withIf(request.getBatched(), Option.BATCHED)
+                .withIf(request.getBatched(), Option.BATCHED).withIf(request.getFolds() && request.getBatched(), Option.FOLDS)
                 .withIf(request.getLocal(), Option.LOCAL)
                 .withIf(request.getHasAsked(), Option.HAS_ASKED)
                 .withIf(request.getDoubtsDeadlines(), Option.MAY_LACK_EXPIRY);
@@ -170,7 +170,9 @@ public final class CommandCodec {
                         .setUndoBytes(execution.undoBytes())
                         .setUnchanged(execution.effect() == Executed.Effect.NONE)
                         .setDeleted(execution.effect() == Executed.Effect.DELETED);
-            }
+            } else if (execution.isFolded()) {
+ encoded.setFolded(true).setDeleted(execution.effect() == Executed.Effect.DELETED);
+}
         }
         return message.build();
     }
@@ -193,7 +195,9 @@ public final class CommandCodec {
         Dot unconfirmed = execution.getUnconfirmed().isEmpty()
                 ? null
                 : decodeDot(AlgebraCodec.decode(execution.getUnconfirmed()));
-        if (!execution.hasDelta()) {
+        if (execution.getFolded()) {
+ return Execution.folded(reply, execution.getDeleted() ? Executed.Effect.DELETED : Executed.Effect.CHANGED).after(unconfirmed);
+} else if (!execution.hasDelta()) {
             return Execution.unchanged(reply).durable(execution.getFence()).after(unconfirmed);
         }
         Delta delta = PayloadArguments.restore(

@@ -1,0 +1,86 @@
+package io.dotkv.storage.collection;
+
+import java.util.Objects;
+import io.dotkv.kernel.collections.Kind;
+import org.jspecify.annotations.Nullable;
+import io.dotkv.storage.api.Execution;
+import java.util.HashSet;
+import io.dotkv.commands.Command;
+import io.dotkv.commands.verbs.Verbs;
+import io.dotkv.commands.Executed;
+import io.dotkv.kernel.collections.Edit;
+import java.util.Set;
+import java.util.List;
+import java.util.LinkedHashMap;
+import io.dotkv.kernel.Key;
+/**
+ * The {@linkplain OpenKey open keys} of one batch or program at one replica. The first write of a key is staged, and
+ * only the next one opens it. That first write holds the key and ends each {@code WATCH} of it, even if all further
+ * edits cancel. And a key that is written once costs nothing extra.
+ *
+ * <p>On the thread of the replica's shard.
+ */
+public final class OpenKeys {
+    /** The keys that have had a staged write since their version was last read. */
+    private final Set<Key> staged = new HashSet<>();
+
+    private final LinkedHashMap<Key, OpenKey> open = new LinkedHashMap<>();
+
+    /** A command needs the rows of its key. It has changed nothing, and has to run again after the seal. */
+    public static final class MustSealException extends RuntimeException {
+        MustSealException() {
+            super(null, null, false, false);
+        }
+    }
+
+    /** The keys that have to be sealed. */
+    public List<Key> keys() {
+        return List.copyOf(open.sequencedKeySet());
+    }
+
+    /** About how much memory a key holds while it is open. */
+    public long weightOf(Key key) {
+        OpenKey its = get(key);
+        return its == null ? 0 : its.weightBytes();
+    }
+
+    @Nullable
+    OpenKey get(Key key) {
+        return open.get(key);
+    }
+
+    /**
+     * Notes what a command has done. The version that {@code WATCH} has read must change with the next write, so that
+     * write is staged.
+     */
+    void ran(Command command, Execution execution) {
+        if (command.verb().equals(Verbs.VERSION)) {
+            staged.remove(command.key());
+        } else if (execution.delta() != null && execution.effect() != Executed.Effect.NONE) {
+            staged.add(command.key());
+        }
+    }
+
+    /** Adds the edit of a command to its key, which it opens if needed. Null if the edit has to be staged. */
+    @Nullable
+    OpenKey fold(Key key, StoredKey state, Edit edit, CommandRunner.Attempt attempt) {
+        if (!staged.contains(key) || !NetEdit.mayFold(edit, attempt)) {
+            return null;
+        }
+        EditPlanner.check(key, edit);
+        Kind kind = Objects.requireNonNull(edit.kind());
+        OpenKey its = get(key);
+        if (its == null && OpenKey.suits(state, kind)) {
+            its = new OpenKey(key, kind, state, attempt);
+        }
+        if (its == null || !its.fold(edit, attempt)) {
+            return null;
+        }
+        open.put(key, its);
+        return its;
+    }
+
+    void sealed(Key key) {
+        open.remove(key);
+    }
+}
