@@ -60,7 +60,7 @@ public final class ProgramClient {
     }
 
     public CompletionStage<Reply> transaction(List<String> keys, KeyProgram program) {
-        return database.run(caller, scopeOf(keys).ofTransaction(), program);
+        return database.run(caller, scopeOf(keys).ofTransaction(false), program);
     }
 
     private static Scope scopeOf(List<String> keys) {

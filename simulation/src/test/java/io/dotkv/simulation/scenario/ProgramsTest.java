@@ -490,7 +490,7 @@ class ProgramsTest {
         /** A program without a name is a transaction. */
         CompletionStage<Reply> script(Bytes name, List<String> keys, KeyProgram program) {
             Scope scope = new Scope(keys.stream().map(Bytes::utf8).toList(), false, true);
-            return database.run(caller, name.isEmpty() ? scope.ofTransaction() : scope.ofScript(name), program);
+            return database.run(caller, name.isEmpty() ? scope.ofTransaction(false) : scope.ofScript(name), program);
         }
 
         CompletionStage<List<Reply>> pipeline(String verb, List<String> keys, String... arguments) {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record EarlyExpiries(long keyMillis, long fieldMillis, List<Bytes> rewritten) {
 
-    private static final EarlyExpiries NONE = new EarlyExpiries(0, 0, List.of());
+    static final EarlyExpiries NONE = new EarlyExpiries(0, 0, List.of());
 
     /**
      * What a command knows of the other homes.

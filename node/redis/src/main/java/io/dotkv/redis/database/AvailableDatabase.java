@@ -23,7 +23,7 @@ final class AvailableDatabase implements Database {
 
     private static final int MAX_RUNS = 32;
 
-    /** A script that names more keys runs alone, so that a batch has a bounded number of latches. */
+    /** A program that names more keys runs alone, so that a shared run has a bounded number of latches. */
     private static final int MAX_BATCHED_KEYS = 32;
 
     /** The pause of a program that waits until all its partitions have been handed to their common home. */
@@ -32,7 +32,7 @@ final class AvailableDatabase implements Database {
     private final Databases databases;
     private final int number;
     private final DeadlockHistory deadlocks = new DeadlockHistory();
-    private final ScriptQueue queue = new ScriptQueue(this);
+    private final ProgramQueue queue = new ProgramQueue(this);
 
     AvailableDatabase(Databases databases, int number) {
         this.number = number;
@@ -64,7 +64,7 @@ final class AvailableDatabase implements Database {
 
     @Override
     public boolean batches(Requester caller, Scope scope) {
-        if (scope.form() != Scope.Form.SCRIPT
+        if ((scope.form() != Scope.Form.SCRIPT && scope.form() != Scope.Form.PLAIN_TRANSACTION) || scope.keys().isEmpty()
                 || !scope.writes()
                 || scope.instantMillis() != 0
                 || scope.keys().size() > MAX_BATCHED_KEYS
@@ -85,16 +85,16 @@ final class AvailableDatabase implements Database {
     }
 
     private CompletionStage<List<Reply>> enqueue(Requester caller, List<ScopedProgram> scripts) {
-        QueuedScripts queued = QueuedScripts.of(caller, scripts);
+        QueuedPrograms queued = QueuedPrograms.of(caller, scripts);
         queue.add(queued);
         return caller.onScheduler(queued.replies());
     }
 
-    /** A run for all these scripts; null if their keys no longer have one home. */
+    /** A run for all these programs; null if their keys no longer have one home. */
     @Nullable
-    LatchedRun sharedRun(List<QueuedScripts> all) {
+    LatchedRun sharedRun(List<QueuedPrograms> all) {
         ProgramPath path =
-                pathOf(new Scope(all.stream().map(QueuedScripts::anyKey).toList(), false, true).ofScript(Bytes.EMPTY));
+                pathOf(new Scope(all.stream().map(QueuedPrograms::anyKey).toList(), false, true).ofScript(Bytes.EMPTY));
         return path.hasHome() ? new LatchedRun(databases, number, all.getFirst().caller(), path, deadlocks) : null;
     }
 

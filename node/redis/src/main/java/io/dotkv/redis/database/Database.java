@@ -31,7 +31,7 @@ public interface Database {
 
     CompletionStage<Reply> run(Requester caller, Scope scope, KeyProgram program);
 
-    /** Whether a script may share its commit with others whose keys have the same home. */
+    /** Whether a script or transaction may share its commit with others whose keys have the same home. */
     default boolean batches(Requester caller, Scope scope) {
         return false;
     }

@@ -57,7 +57,7 @@ final class LatchedRun {
     private final Keys keyspace;
     private final RunReceipts receipts = new RunReceipts();
 
-    /** The clients of a {@link ScriptBatch} other than {@link #caller}. */
+    /** The clients of a {@link SharedRun} other than {@link #caller}. */
     private final LinkedHashSet<Requester> others = new LinkedHashSet<>();
 
     /** The commands of those clients that have changed something. */
@@ -131,7 +131,7 @@ final class LatchedRun {
     }
 
     /**
-     * Begins the next script of a {@link ScriptBatch}.
+     * Begins the next program of a {@link SharedRun}.
      *
      * @param used gets the keys of the script's commands
      */

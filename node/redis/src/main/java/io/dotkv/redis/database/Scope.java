@@ -22,9 +22,10 @@ import java.util.TreeMap;
  */
 public record Scope(
         List<Bytes> keys, boolean isSeparable, boolean writes, long instantMillis, Form form, Bytes script) {
-    /** A transaction of commands on single keys counts as a {@code COMMAND}, because it names all its keys. */
     public enum Form {
-        COMMAND,
+ COMMAND,
+ /** A transaction of commands on single keys. It names all its keys, and has no effect beyond them. */
+ PLAIN_TRANSACTION,
         TRANSACTION,
         SCRIPT,
         /** A command on two databases. It names keys in their {@linkplain DatabaseKeys stored} form. */
@@ -55,9 +56,8 @@ public record Scope(
         return new Scope(keys, isSeparable, writes, instantMillis, Form.SCRIPT, name);
     }
 
-    /** This scope for a transaction of several steps. */
-    public Scope ofTransaction() {
-        return new Scope(keys, isSeparable, writes, instantMillis, Form.TRANSACTION, Bytes.EMPTY);
+    public Scope ofTransaction(boolean isPlain) {
+        return new Scope(keys, isSeparable, writes, instantMillis, isPlain ? Form.PLAIN_TRANSACTION : Form.TRANSACTION, Bytes.EMPTY);
     }
 
     /** One key of each group, by the group's name. */

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The first script of each test runs alone, and the others queue up behind it. Node 0 is the home. */
-class ScriptBatchTest {
+class SharedRunTest {
     private static final String COUNT = "EVAL incr 1 n";
 
     private final SimulatedRedis redis = new SimulatedRedis();
@@ -64,6 +64,30 @@ class ScriptBatchTest {
 
         assertThat(all.stream().map(SessionClient::read)).containsExactlyInAnyOrderElementsOf(upTo(90));
         assertThat(redis.commits()).isBetween(2, 8);
+    }
+
+    @Test
+    void transactionsAndScriptsShareTheirCommits() {
+        List<SessionClient> all =
+                IntStream.range(0, 45).mapToObj(node -> redis.client(node, 0)).toList();
+        all.forEach(each -> Stream.of("MULTI", "INCR n", "EXEC", COUNT).forEach(each::send));
+
+        assertThat(all.stream().flatMap(each -> Stream.generate(each::read).limit(4).skip(2)))
+                .map(reply -> reply.replaceAll("\\D", ""))
+                .containsExactlyInAnyOrderElementsOf(upTo(90));
+        assertThat(redis.commits()).isBetween(2, 8);
+    }
+
+    @Test
+    void ofTheTransactionsThatWatchOneKeyOnlyOneWins() {
+        List<SessionClient> all =
+                IntStream.range(0, 9).mapToObj(node -> redis.client(node, 0)).toList();
+        all.forEach(each -> each.expect("WATCH n > OK\nMULTI > OK\nINCR n > QUEUED\nINCR n > QUEUED"));
+        client.send("EVAL get 1 n");
+        all.forEach(each -> each.send("EXEC"));
+
+        assertThat(all.stream().map(SessionClient::read)).filteredOn(reply -> reply.contains("1")).hasSize(1);
+        all.getFirst().expect("GET n > 2");
     }
 
     @Test
