@@ -1,5 +1,8 @@
 package io.dotkv.redis;
 
+import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.PartitionClock;
+import io.dotkv.storage.api.Outcome;
 import io.dotkv.bus.Bus;
 import io.dotkv.bus.BusPorts;
 import io.dotkv.bus.FarMembers;
@@ -147,6 +150,14 @@ public final class SimulatedRedis implements AutoCloseable {
     /** How many cursors the engines have opened so far. */
     public long cursors() {
         return replicas.cursors();
+    }
+
+    /** How many events the first node has. */
+    public long events() {
+        var clocks = replicas.storage(0).call(new Requests.Clocks(Set.of())).toCompletableFuture();
+        var _ = time().runUntil(clocks::isDone, Duration.ofSeconds(1).toNanos());
+        return ((Outcome.Done<List<PartitionClock>>) clocks.join())
+                .value().stream().mapToLong(each -> each.clock().size()).sum();
     }
 
     /** How many operations the sessions of a node have given to its client API. */

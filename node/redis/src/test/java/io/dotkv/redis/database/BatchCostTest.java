@@ -1,0 +1,108 @@
+package io.dotkv.redis.database;
+
+import org.junit.jupiter.params.provider.CsvSource;
+import java.util.concurrent.CompletionStage;
+import io.dotkv.redis.SimulatedRedis;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.concurrent.CompletableFuture;
+import io.dotkv.redis.session.Handler;
+import org.junit.jupiter.api.AfterEach;
+import io.dotkv.redis.session.CommandSpec;
+import io.dotkv.commands.Argument;
+import io.dotkv.kernel.Bytes;
+import org.junit.jupiter.api.Test;
+import io.dotkv.redis.Request;
+import java.util.stream.Stream;
+import io.dotkv.commands.Reply;
+import java.util.List;
+import io.dotkv.redis.SessionClient;
+import io.dotkv.redis.session.KeyPositions;
+import io.dotkv.replication.CountingNodes;
+import static org.assertj.core.api.Assertions.assertThat;
+/** What busy clients of the home cost three nodes. Each test prints its figures. */
+class BatchCostTest {
+    private static final int CLIENTS = 50;
+    private static final int ROUNDS = 8;
+
+    /** The calls of the scripts of a BullMQ job. */
+    private static final String JOB = """
+            incr id,hget meta max,hmset job# name note data {},xadd events maxlen ~ 10000 * event added,\
+            hmget meta paused,lpush wait #,zadd marker 0 0,xadd events maxlen ~ 10000 * event waiting,lindex wait -1,\
+            rpoplpush wait active,set lock# token px 30000,xadd events * event active,hincrby job# ats 1,hgetall job#,\
+            get lock#,del lock#,srem stalled #,lrem active -1 #,xtrim events maxlen ~ 10000,zadd completed # #,\
+            hset job# finishedOn 1,xadd events * event completed,zcard prioritized""";
+
+    private final SimulatedRedis redis = new SimulatedRedis();
+    private final List<SessionClient> clients =
+            Stream.generate(redis::client).limit(CLIENTS).toList();
+    private int number;
+
+    private record Cost(double events, double calls) {}
+
+    @AfterEach
+    void close() {
+        redis.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "LPUSH k #, LPUSH k #",
+        "LPUSH k # #, LPOP k",
+        "HSET k # v, HSET k # v",
+        "ZADD k # #, ZADD k # #",
+        "ZADD k # # # x#, ZPOPMAX k",
+        "XADD k * f #, XADD k * f #"
+    })
+    void aCommandOnABusyCollectionHasAboutOneEvent(String filling, String request) {
+        var _ = costOf(filling);
+        Cost cost = costOf(request);
+
+        assertThat(cost.events).isLessThanOrEqualTo(1.2);
+        assertThat(cost.calls).isLessThanOrEqualTo(0.15);
+    }
+
+    @Test
+    void theIncrementsOfABatchShareTheirEvents() {
+        assertThat(costOf("INCR k").events).isLessThanOrEqualTo(0.1);
+        clients.getFirst().expect("GET k > " + CLIENTS * ROUNDS);
+    }
+
+    @Test
+    void scriptsOnDifferentKeysShareTheirBatches() {
+        assertThat(costOf("EVAL incr 1 k#").calls).isLessThanOrEqualTo(0.3);
+    }
+
+    @Test
+    void aBusyJobHasFewEvents() {
+        Handler.OnKeys job = (session, request, keyspace) -> {
+            CompletionStage<Reply> last = CompletableFuture.completedFuture(Reply.OK);
+            for (String call : JOB.replace("#", Argument.shown(request.words().get(1))).split(",", -1)) {
+                Request next = new Request(Stream.of(call.split(" ")).map(Bytes::utf8).toList());
+                last = last.thenCompose(reply -> reply instanceof Reply.Failed
+                        ? CompletableFuture.completedFuture(reply)
+                        : session.call(keyspace, next));
+            }
+            return last;
+        };
+        clients.getFirst()
+                .session()
+                .commands()
+                .add(CommandSpec.program("job", 4, KeyPositions.counted(2), job, CommandSpec.Flag.SCRIPT));
+
+        assertThat(costOf("JOB # 1 wait").events).isLessThanOrEqualTo(24);
+    }
+
+    /** A new number replaces the {@code #} of each request. */
+    private Cost costOf(String request) {
+        long events = redis.events();
+        CountingNodes.Cost before = redis.cost();
+        for (int round = 0; round < ROUNDS; round++) {
+            clients.forEach(each -> each.send(request.replace("#", Integer.toString(++number))));
+            assertThat(clients.stream().map(SessionClient::read)).noneMatch(reply -> reply.startsWith("-"));
+        }
+        int count = CLIENTS * ROUNDS;
+        Cost cost = new Cost((redis.events() - events) / (double) count, redis.cost().since(before, count).calls());
+        System.out.println(request + ": " + cost);
+        return cost;
+    }
+}
