@@ -126,7 +126,7 @@ final class ApplyTask implements Task {
     @Override
     public void durable() {
         if (held.own != null) {
-            ports.programs().committed(held.own.program());
+            held.own.programs().forEach(ports.programs()::committed);
         }
         end(isWhole);
     }

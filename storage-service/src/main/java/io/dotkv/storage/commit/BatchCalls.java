@@ -95,7 +95,7 @@ public final class BatchCalls {
                 yield it.answeredBy(done(true));
             }
             case BatchCall.ListHeld it -> {
-                for (HeldBatch each : held.takeInTheWay(program -> new Withdrawal(ports, program))) {
+                for (HeldBatch each : held.takeInTheWay(programs -> new Withdrawal(ports, programs))) {
                     Objects.requireNonNull(each.withdrawal).begin(each.batch.id().origin());
                 }
                 yield it.answeredBy(done(held.report(_ -> true, false)));
@@ -121,7 +121,7 @@ public final class BatchCalls {
         own.failed("its partition has left the region");
         Withdrawal withdrawal = batch.withdrawal;
         if (withdrawal == null) {
-            withdrawal = new Withdrawal(ports, own.program());
+            withdrawal = new Withdrawal(ports, own.programs());
             withdrawal.begin(batch.batch.id().origin());
         }
         withdrawal.then(own::undo);

@@ -336,12 +336,12 @@ public final class HeldBatches {
     }
 
     /** Gives a withdrawal to each own batch that has been undecided for long and is in the way, and returns these. */
-    synchronized List<HeldBatch> takeInTheWay(Function<StagedProgram, Withdrawal> withdrawalOf) {
+    synchronized List<HeldBatch> takeInTheWay(Function<List<StagedProgram>, Withdrawal> withdrawalOf) {
         List<HeldBatch> found = which(held -> held.isTentative()
                 && held.withdrawal == null
                 && clock.monotonicNanos() - held.takenNanos > IN_THE_WAY_NANOS
-                && Objects.requireNonNull(held.own).program().isInTheWay());
-        found.forEach(held -> held.withdrawal = withdrawalOf.apply(Objects.requireNonNull(held.own).program()));
+                && Iterables.any(Objects.requireNonNull(held.own).programs(), StagedProgram::isInTheWay));
+        found.forEach(held -> held.withdrawal = withdrawalOf.apply(Objects.requireNonNull(held.own).programs()));
         return found;
     }
 

@@ -43,7 +43,10 @@ public final class HomeBatches {
     /** A program that has waited so long for a recovery is undone, because the catch-up may wait for its rows. */
     private static final long TERM_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    private final BatchPorts ports;
+    /** A larger program has a batch of its own. */
+private static final long SHARING_BYTES = 1 << 20;
+
+private final BatchPorts ports;
     private final BatchOutbox outbox;
     private final AtomicLong numbers = new AtomicLong();
     /** The tickets that have a receipt in a tentative batch. */
@@ -157,17 +160,16 @@ public final class HomeBatches {
 
     /** The batch that the commands of a running task join. Partitions share it if they have the same replicas. */
     public TentativeBatch batchFor(StorageState.Found found) {
-        List<Integer> peers = found.state().peersOf(found.replica().partition());
-        for (Task task : found.shard().closingTasks()) {
-            if (task instanceof TentativeBatch batch && batch.takes(peers)) {
+        return batchFor(found.shard(), found.state().peersOf(found.replica().partition()));
+}
+
+/** @param peers null for a batch that nothing else joins */
+private TentativeBatch batchFor(Shard shard, @Nullable List<Integer> peers) {
+for (Task task : shard.closingTasks()) { if (peers != null && task instanceof TentativeBatch batch && batch.takes(peers)) {
                 return batch;
             }
         }
-        return begin(StagedProgram.ofBatch(), found.shard(), peers);
-    }
-
-    private TentativeBatch begin(StagedProgram program, Shard shard, @Nullable List<Integer> peers) {
-        TentativeBatch batch = new TentativeBatch(this, program, shard, peers);
+        TentativeBatch batch = new TentativeBatch(this, shard, peers);
         shard.closingTasks().add(batch);
         return batch;
     }
@@ -207,10 +209,11 @@ public final class HomeBatches {
         } else if (!ports.programs().seal(program, call.program(), call.writes())) {
             return CompletableFuture.completedFuture(Outcome.done(false));
         }
-        TentativeBatch batch = begin(program, shard, null);
+        List<Integer> peers = state.peersOf(used.getFirst().partition());
+boolean mayShare = program.heldBytes() < SHARING_BYTES && Iterables.all(used, replica -> peers.equals(state.peersOf(replica.partition())));
+TentativeBatch batch = batchFor(shard, mayShare ? peers : null);
         used.forEach(batch::uses);
-        batch.addAll(program.writes());
-        return batch.join(call.receipts(), call.deadlineNanos());
+        return batch.join(program, call.receipts(), call.deadlineNanos());
     }
 
     /** Unlike a command, a program can outlast its epoch, and so meet replicas that have forgotten its cancellation. */

@@ -1,5 +1,6 @@
 package io.dotkv.storage.commit;
 
+import java.util.function.Predicate;
 import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.kernel.Key;
 import io.dotkv.storage.replica.store.NotServedException;
@@ -26,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A batch at its home, whose rows are changed undoably. Calls join it during one round of a shard. As the last task of
+ * A batch at its home, whose rows are changed undoably. Commands and programs join it during one round of a shard. As the last task of
  * that round it seals itself, and stores its record. Its rows stay in memory until the commit, unless another write
  * takes them to the engine together with their rollback log.
  *
@@ -37,7 +38,10 @@ public final class TentativeBatch implements Task {
     private static final long FULL_BYTES = 1 << 20;
 
     private final HomeBatches home;
-    private final StagedProgram program;
+    
+/** The first has the writes of the commands. */
+private final List<StagedProgram> programs = new ArrayList<>(List.of(StagedProgram.ofBatch()));
+
     private final Shard shard;
     private final @Nullable List<Integer> peers;
     private final SortedMap<PartitionId, Term> terms = new TreeMap<>();
@@ -46,29 +50,30 @@ public final class TentativeBatch implements Task {
     private final List<CallReceipt> receipts = new ArrayList<>(0);
     private final List<Caller> callers = new ArrayList<>();
     private @Nullable CommandBatch sealed;
-    private long receiptBytes;
+    private long joinedBytes;
     private long written;
     private boolean isSpoiled;
     private boolean leavesLate;
 
     private record NamedWrite(Replica replica, Delta delta, String requestId, Runnable onKept) {}
 
-    private record Caller(long deadlineNanos, CompletableFuture<Outcome<Boolean>> isCommitted) {}
+    private record Caller(List<CallReceipt> receipts, long deadlineNanos, boolean isProgram, CompletableFuture<Outcome<Boolean>> isCommitted) {}
 
-    /** @param peers the other replicas of the partitions whose commands may join; null if none may */
-    TentativeBatch(HomeBatches home, StagedProgram program, Shard shard, @Nullable List<Integer> peers) {
+    /** @param peers the other replicas of the partitions whose calls may join; null if none may */
+    TentativeBatch(HomeBatches home, Shard shard, @Nullable List<Integer> peers) {
         this.home = home;
-        this.program = program;
+        
         this.shard = shard;
         this.peers = peers;
     }
 
-    public StagedProgram program() {
-        return program;
-    }
+    /** The writer of the batch's commands. */
+public StagedProgram program() { return programs.getFirst(); }
+
+List<StagedProgram> programs() { return programs; }
 
     boolean takes(List<Integer> otherPeers) {
-        return otherPeers.equals(peers) && !isSpoiled && program.heldBytes() + receiptBytes < FULL_BYTES;
+        return otherPeers.equals(peers) && !isSpoiled && program().heldBytes() + joinedBytes < FULL_BYTES;
     }
 
     /** Whether a command may write at a replica. It may not while the home has no term there. */
@@ -90,9 +95,7 @@ public final class TentativeBatch implements Task {
         }
     }
 
-    void addAll(PackedWrites ofProgram) {
-        writes.addAll(ofProgram.all());
-    }
+    
 
     public boolean hasAttemptOf(String requestId) {
         return Iterables.any(named, write -> write.requestId.equals(requestId));
@@ -110,12 +113,24 @@ public final class TentativeBatch implements Task {
 
     /** Adds a call. The stage completes with true when the batch is committed, and with false when it is void. */
     public CompletableFuture<Outcome<Boolean>> join(List<CallReceipt> more, long deadlineNanos) {
+return join(more, deadlineNanos, false);
+}
+
+/** The same for the commit of a program. */
+CompletableFuture<Outcome<Boolean>> join(StagedProgram program, List<CallReceipt> more, long deadlineNanos) {
+programs.add(program);
+writes.addAll(program.writes().all());
+joinedBytes += program.heldBytes();
+return join(more, deadlineNanos, true);
+}
+
+private CompletableFuture<Outcome<Boolean>> join(List<CallReceipt> more, long deadlineNanos, boolean isProgram) {
         for (CallReceipt receipt : more) {
             receipts.add(receipt);
-            receiptBytes += receipt.replies().length();
+            joinedBytes += receipt.replies().length();
             home.pending(receipt.ticket());
         }
-        callers.add(new Caller(deadlineNanos, new CompletableFuture<>()));
+        callers.add(new Caller(more, deadlineNanos, isProgram, new CompletableFuture<>()));
         return callers.getLast().isCommitted;
     }
 
@@ -127,7 +142,9 @@ public final class TentativeBatch implements Task {
     @Override
     public @Nullable Replica stage() {
         BatchPorts ports = home.ports();
- program.replicas().forEach(this::sealKeys);
+ for (StagedProgram program : programs) {
+program.replicas().forEach((replica, itsShard) -> sealKeys(program, replica, itsShard));
+}
         if (!isSpoiled && !callers.isEmpty()) {
             CommandBatch batch = new CommandBatch(
                     home.nextId(),
@@ -146,7 +163,7 @@ public final class TentativeBatch implements Task {
         return null;
     }
 
-    private void sealKeys(Replica replica, Shard itsShard) {
+    private void sealKeys(StagedProgram program, Replica replica, Shard itsShard) {
         try {
             for (Key key : program.openKeysAt(replica).keys()) {
                 Delta delta = home.ports().programs().sealKey(program, key, replica, itsShard);
@@ -194,16 +211,12 @@ public final class TentativeBatch implements Task {
      * next one would get its latches before the commands that wait for the keys.
      */
     void committed() {
-        if (peers != null) {
-            end(Outcome.done(true));
-        }
+        end(true, caller -> !caller.isProgram);
     }
 
     /** The attempt to write the rows of the committed batch has ended. */
     void applied() {
-        if (peers == null) {
-            end(Outcome.done(true));
-        }
+        end(true, Caller::isProgram);
     }
 
     /** Stages the rows for good, in a task at the shards of all partitions. */
@@ -212,20 +225,26 @@ public final class TentativeBatch implements Task {
             write.replica.replicatedWrites().name(write.delta, write.requestId);
             write.onKept.run();
         }
-        program.replicas().forEach((replica, itsShard) -> {
+        for (StagedProgram program : programs) {
+program.replicas().forEach((replica, itsShard) -> {
             var _ = replica.rollbackLog().end(program);
             itsShard.alsoChanged(replica);
         });
+}
     }
 
     void undo() {
-        home.ports().programs().undoSealed(program);
-        end(Outcome.done(false));
+        programs.forEach(home.ports().programs()::undoSealed);
+end(false, _ -> true);
     }
 
-    private void end(Outcome<Boolean> outcome) {
-        receipts.forEach(receipt -> home.decided(receipt.ticket()));
-        callers.forEach(caller -> caller.isCommitted.complete(outcome));
+    private void end(boolean isCommitted, Predicate<Caller> isDue) {
+for (Caller caller : callers) {
+if (isDue.test(caller)) {
+caller.receipts.forEach(receipt -> home.decided(receipt.ticket()));
+caller.isCommitted.complete(Outcome.done(isCommitted));
+}
+}
     }
 
     void endOverdue(long nowNanos) {

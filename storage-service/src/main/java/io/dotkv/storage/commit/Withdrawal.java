@@ -1,5 +1,7 @@
 package io.dotkv.storage.commit;
 
+import io.dotkv.storage.shard.Shard;
+import java.util.ArrayList;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
@@ -21,29 +23,35 @@ import java.util.concurrent.CompletionStage;
  */
 final class Withdrawal {
     private final BatchPorts ports;
-    private final StagedProgram program;
-    private final LinkedHashMap<Replica, List<Delta>> blanks = new LinkedHashMap<>();
+    private final List<StagedProgram> programs;
+    private final List<Blanks> blanks = new ArrayList<>();
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
-    Withdrawal(BatchPorts ports, StagedProgram program) {
+    private record Blanks(Replica replica, Shard shard, List<Delta> deltas) {}
+
+Withdrawal(BatchPorts ports, List<StagedProgram> programs) {
         this.ports = ports;
-        this.program = program;
+        this.programs = programs;
     }
 
     void begin(Actor own) {
-        var _ = inTask(() -> program.replicas().forEach((replica, shard) -> {
-                    blanks.put(replica, replica.rollback().withdraw(program, own));
-                    shard.alsoChanged(replica);
-                }))
+        var _ = inTask(() -> programs.forEach(program -> withdraw(program, own)))
                 .thenAccept(outcome -> {
                     if (outcome instanceof Outcome.Done) {
-                        ports.programs().withdrawn(program);
+                        programs.forEach(ports.programs()::withdrawn);
                     }
                     ended.complete(true);
                 });
     }
 
-    /** The events must not come back in the same write of the engine that removes them. */
+    private void withdraw(StagedProgram program, Actor own) {
+ program.replicas().forEach((replica, shard) -> {
+ blanks.add(new Blanks(replica, shard, replica.rollback().withdraw(program, own)));
+ shard.alsoChanged(replica);
+ });
+ }
+
+ /** The events must not come back in the same write of the engine that removes them. */
     void then(Runnable next) {
         var _ = ended.thenRun(next);
     }
@@ -55,15 +63,16 @@ final class Withdrawal {
 
     /** Stages the events that the clock still lacks, without an effect. */
     void closeGap() {
-        program.replicas().forEach((replica, shard) -> {
-            for (Delta blank : blanks.getOrDefault(replica, List.of())) {
+        for (Blanks some : blanks) {
+Replica replica = some.replica;
+for (Delta blank : some.deltas) {
                 List<Dot> lacking = blank.events().stream().filter(event -> !replica.has(event)).toList();
                 if (!lacking.isEmpty() && !replica.isAbandoned()) {
                     apply(replica, new Delta(blank.key(), List.of(), DotSet.of(lacking), lacking));
-                    shard.alsoChanged(replica);
-                }
-            }
-        });
+                    some.shard.alsoChanged(replica);
+}
+}
+}
     }
 
     private void apply(Replica replica, Delta blank) {
