@@ -312,15 +312,15 @@ final class CommandCoordination {
         return stop(failure);
     }
 
-    /** Whether the present call should be given up, because its replica misses heartbeats. */
-    boolean canDoWithout(NodeId silent) {
+    /** Whether the present call should be given up, because its replica misses heartbeats. Only the newest targets
+ * can know the next home. */ boolean canDoWithout(NodeId silent, CommandTargets newest) {
         int from = results.size();
         return !beginsNoMore
                 && commands.subList(from, from + Math.max(1, sent)).stream().allMatch(command -> {
                     PartitionId partition = targets.partitionOf(command.key());
-                    if (targets.isFenced(partition, command)) {
-                        // No reply of a home that was replaced may be given.
-                        NodeId home = targets.homeOf(partition);
+ if (targets.isFenced(partition, command)) {
+ // No reply of a home that was replaced may be given.
+ NodeId home = newest.homeOf(partition);
                         return home != null && !home.equals(silent);
                     }
                     NodeId next = replicaOf(partition, command);

@@ -214,7 +214,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
     }
 
     private synchronized boolean giveUp(Awaited call) {
-        return coordination.canDoWithout(call.replica.node()) && awaited.compareAndSet(call, null);
+        return coordination.canDoWithout(call.replica.node(), targets.under(Objects.requireNonNull(port.topology().get()))) && awaited.compareAndSet(call, null);
     }
 
     private Awaited await(ReplicaClient replica, Supplier<List<CommandEffect>> onSilence) {

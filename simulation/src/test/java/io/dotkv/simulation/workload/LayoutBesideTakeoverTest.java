@@ -1,0 +1,51 @@
+package io.dotkv.simulation.workload;
+
+import io.dotkv.storage.api.Storage;
+import io.dotkv.simulation.TamperedStorage;
+import io.dotkv.simulation.machine.FaultHooks;
+import io.dotkv.storage.api.Requests;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.simulation.redis.PipelineAnswer;
+import org.junit.jupiter.api.Tag;
+import java.util.function.Supplier;
+import java.util.concurrent.CompletableFuture;
+import io.dotkv.cluster.admin.DatabaseAdmin;
+import java.util.List;
+import io.dotkv.simulation.redis.Pipeline;
+import org.junit.jupiter.api.Test;
+import io.dotkv.kernel.PartitionRule;
+import io.dotkv.simulation.SimulatedCluster;
+import static org.assertj.core.api.Assertions.assertThat;
+import static io.dotkv.simulation.SimulatedCluster.SECOND;
+/** A call waits for its home while the layout changes, and that home then fails. */
+@Tag("simulation")
+class LayoutBesideTakeoverTest {
+    private final CompletableFuture<Boolean> sent = new CompletableFuture<>();
+    private final FaultHooks losingOneCall = new FaultHooks() {
+        @Override
+        public Storage client(NodeId caller, NodeId node, Storage real) {
+            return new TamperedStorage(real)
+                    .on(Requests.Execute.class, call -> sent.complete(true) ? new CompletableFuture<>() : real.call(call));
+        }
+    };
+
+    @Test
+    void theCallGoesToTheNextHome() {
+        SimulatedCluster c = SimulatedCluster.of(SimulatedCluster.Setup.of(3).with(losingOneCall));
+        c.commanded("a");
+        ClientPorts client = c.clientAt("n3");
+        CompletableFuture<PipelineAnswer> answer = new CompletableFuture<>();
+        new RedisSessions(client, 20 * SECOND, true)
+                .send(client, new Pipeline(0, List.of("INCR a"), _ -> {}), answer::complete);
+        c.await(sent);
+
+        c.await(new DatabaseAdmin(client.nodes().getLast().endpoint().services().members())
+                .setRule(5, PartitionRule.DATABASE));
+        c.pass(5 * SECOND);
+        assertThat(answer).isNotDone();
+        c.cut("n1", "n2", "n3");
+
+        assertThat(c.await(answer).words()).containsExactly("1");
+        c.close();
+    }
+}
