@@ -12,11 +12,13 @@ import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.route.FailureMessages;
+import io.dotkv.simulation.BatchFaults;
 import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
 import io.dotkv.simulation.TamperedStorage;
 import io.dotkv.simulation.machine.FaultHooks;
 import io.dotkv.storage.api.BatchCall;
+import io.dotkv.storage.api.BatchId;
 import io.dotkv.storage.api.CallReceipt;
 import io.dotkv.storage.api.CallTicket;
 import io.dotkv.storage.api.CommandBatch;
@@ -58,6 +60,9 @@ class BatchCallsTest {
     private UnaryOperator<CallTicket> ofFirstCommit = UnaryOperator.identity();
     private boolean cancelsFirstCommit;
     private boolean raisesFence;
+    private boolean forgetsHolds;
+    private String slow = "";
+    private final CompletableFuture<Boolean> mayAccept = new CompletableFuture<>();
     private int prepares;
     private Consumer<Engine> atStart = _ -> {};
 
@@ -76,13 +81,13 @@ class BatchCallsTest {
                         if (call.batch() != null) {
                             sent.add(call);
                         }
-                        return real.call(call);
+                        return forgetsHolds && call.batch() != null ? BatchFaults.acknowledged(call) : real.call(call);
                     })
                     .on(BatchCall.Prepare.class, call -> {
                         prepares += caller.equals(node) ? 1 : 0;
-                        return real.call(call);
+                        return node.name().equals(slow) ? BatchFaults.lost() : real.call(call);
                     })
-                    .on(BatchCall.Accept.class, call -> real.call(call).thenApply(outcome -> outcome.map(it ->
+                    .on(BatchCall.Accept.class, call -> (node.name().equals(slow) ? mayAccept.thenCompose(_ -> real.call(call)) : real.call(call)).thenApply(outcome -> outcome.map(it ->
                             raisesFence ? new BatchCall.Accepted(1_000, it.known(), it.receipts(), it.since()) : it)))
                     .on(BatchCall.CommitProgram.class, call -> (commits.isEmpty() ? firstCommit(call, real) : real.call(call))
                             .whenComplete((outcome, _) -> commits.add(outcome)));
@@ -134,6 +139,40 @@ class BatchCallsTest {
         write();
 
         assertThat(prepares).isEqualTo(2);
+    }
+
+    @Test
+    void aNewHomeAwaitsTheReceiptsOfAReplicaThatHasNotPromised() {
+        slow = "n3";
+        var reply = client("n1").pipeline(List.of("set k v"));
+        c.passUntil(() -> prepares > 0);
+        c.pass(400 * MILLI);
+        assertThat(reply).isNotDone();
+        mayAccept.complete(true);
+
+        assertThat(c.await(reply)).containsExactly(Reply.OK);
+    }
+
+    @Test
+    void holdersThatHaveLostABatchAreNotTakenForSlow() {
+        forgetsHolds = true;
+        write();
+        c.pass(5 * SECOND);
+
+        assertThat(call("n1", new BatchCall.ListHeld(0))).isEqualTo(Outcome.done(List.of()));
+    }
+
+    @Test
+    void noTermIsAcceptedWithoutItsKeptBatches() {
+        var accept = new BatchCall.Accept(
+                c.layout().version(),
+                new Term(1, 3),
+                ImmutableSortedSet.of(c.partitionOf("k")),
+                List.of(new BatchId(new Actor(1, 1), 1)),
+                List.of(),
+                0);
+
+        assertThat(call("n2", accept)).isInstanceOf(Outcome.Refused.class);
     }
 
     @Test

@@ -70,7 +70,7 @@ class BatchesBesideRegionMovesTest {
                         if (call.message() instanceof PullMessage.End end && !end.terms().equals(TermState.NONE)) {
                             termsOfDonors.add(end.terms());
                         }
-                        return real.call(call);
+                        return losesDeltas ? BatchFaults.lost() : real.call(call);
                     })
                     .on(Requests.Apply.class, call -> losesDeltas ? BatchFaults.lost() : real.call(call))
                     .on(BatchCall.FindReceipt.class, call -> isFar ? real.call(call) : BatchFaults.lost())
@@ -124,6 +124,8 @@ class BatchesBesideRegionMovesTest {
         c.pass(20 * MILLI);
         assertThat(c.await(run("us2", "get k"))).isEqualTo(Reply.text("2"));
         c.node("us1").kill();
+        c.pass(SECOND);
+        losesDeltas = false;
         holdsMove = false;
         c.awaitMoves();
 

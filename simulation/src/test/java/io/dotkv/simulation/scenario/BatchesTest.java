@@ -157,12 +157,31 @@ class BatchesTest {
         acknowledgeUnapplied("n3");
         c.node("n1").kill();
 
+        losesRecoveries = true;
+        losesPulls = false;
         c.node("n2").remove(c.node("n1"));
-        c.pass(10 * SECOND);
+        c.pass(90 * SECOND);
         endFaults();
         c.settle();
 
         assertThat(List.of("n2", "n3")).map(node -> c.node(node).has("k")).containsOnly(List.of("v"));
+    }
+
+    @Test
+    void noActorIsRetiredWhileAReplicaMerelyHoldsItsBatch() {
+        start(SimulatedCluster.Setup.of(3));
+        ScriptedNode home = c.node("n1");
+        var member = home.agreed().member(home.id()).orElseThrow();
+        losesBatches = true;
+        losesRecoveries = true;
+        var _ = begin("n1", "set v");
+        c.pass(20 * MILLI);
+        home.restart(_ -> {});
+        c.pass(90 * SECOND);
+        assertThat(home.agreed().retirements().floorOf(member.number())).isEqualTo(member.boot());
+
+        endFaults();
+        c.passUntil(() -> home.agreed().retirements().floorOf(member.number()) > member.boot());
     }
 
     @Test

@@ -4,6 +4,7 @@ import static io.dotkv.simulation.SimulatedCluster.MILLI;
 import static io.dotkv.simulation.SimulatedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Iterables;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
@@ -19,9 +20,12 @@ import io.dotkv.simulation.machine.FaultHooks;
 import io.dotkv.simulation.machine.SimulatedEngine;
 import io.dotkv.storage.api.BatchCall;
 import io.dotkv.storage.api.Mutation;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -91,6 +95,10 @@ class CutOffHomeTest {
         c.assertEverywhere("k", isKept ? new String[] {"new", "put"} : new String[] {"put"});
         assertThat(c.await(client("n1").pipeline(List.of("incr count", "scard set"))))
                 .containsExactly(Reply.of(isKept ? 3 : 2), Reply.of(isKept ? 1 : 200));
+        assertThat(c.await(c.node("n2").machine().storage().call(new Requests.Clocks(Set.of())))
+                        .map(all -> Iterables.all(all, each -> each.clock().equals(each.clock().base()))))
+                .as("the clocks have no gaps")
+                .isEqualTo(Outcome.done(true));
     }
 
     @ParameterizedTest

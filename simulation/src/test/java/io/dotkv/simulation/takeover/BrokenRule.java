@@ -5,7 +5,6 @@ enum BrokenRule {
     NONE(Needs.NOTHING),
     PROMISES_DURING_LEASE(Needs.CUTS),
     LEASE_OUTLASTS_SLEEP(Needs.PAUSES),
-    READS_WITHOUT_LEASE(Needs.PAUSES),
     READS_BEFORE_RECOVERY(Needs.NOTHING),
     /** A home that inherits an epoch of its own does not recover again. */
     INHERITS_ITS_RECOVERY(Needs.FAILED_SUCCESSOR),
@@ -25,21 +24,18 @@ enum BrokenRule {
     UNDOES_STABLE_BATCH(Needs.NOTHING),
     /** The acceptor of a home forgets a tentative batch of an earlier term. */
     FORGETS_TENTATIVE_BATCH(Needs.NOTHING),
-    ACCEPTS_WITHOUT_BATCH(Needs.NOTHING),
     OUTDATED_BATCH_STAYS(Needs.NOTHING),
     ONLY_HOMES_RECOVER(Needs.NOTHING),
     GET_DOES_NOT_WAIT(Needs.NOTHING),
     LOST_DISK_VOTES(Needs.LOST_DISKS),
     /** The hold of a replica that has lost its promise counts like any other. */
-    LOST_DISK_COMMITS(Needs.STRANDED_BATCH),
+    LOST_DISK_COMMITS(Needs.ANY_LOST_DISK),
     NO_FENCE(Needs.LOST_HOLD),
     DONOR_DOES_NOT_WAIT(Needs.LOST_DISKS),
     DONOR_SENDS_NO_TERMS(Needs.STRANDED_BATCH),
     IGNORES_PLACEMENT(Needs.STRANDED_BATCH),
     SHRINKS_WITHOUT_RECOVERY(Needs.STRANDED_AMONG_FIVE),
     TAKES_OVER_NO_RECEIPTS(Needs.NOTHING),
-    /** A replica that has not promised the term gives no receipts. */
-    ASKS_ONLY_PROMISERS(Needs.ONE_FAULT),
     CANCELS_PENDING_CALL(Needs.NOTHING),
     /** A replica that has restarted claims to have all receipts. */
     DENIES_FORGOTTEN_RECEIPTS(Needs.LOST_ANSWER),
@@ -49,7 +45,7 @@ enum BrokenRule {
 
     private enum Needs {
         NOTHING,
-        ONE_FAULT,
+        ANY_LOST_DISK,
         CUTS,
         PAUSES,
         KILLS,
@@ -72,7 +68,7 @@ enum BrokenRule {
         return replicas > 2
                 && switch (needs) {
                     case NOTHING -> isMixed;
-                    case ONE_FAULT -> world.hasOneFault;
+                    case ANY_LOST_DISK -> !world.hasOneFault && world.odds.lostDisks > 0;
                     case CUTS -> isMixed && faults.areOften(ModelFaults.Kind.ISOLATION, ModelFaults.Kind.SPLIT);
                     case PAUSES -> isMixed && faults.areOften(ModelFaults.Kind.PAUSE);
                     case KILLS -> isMixed && faults.areOften(ModelFaults.Kind.KILL, ModelFaults.Kind.KILL_OF_ALL);

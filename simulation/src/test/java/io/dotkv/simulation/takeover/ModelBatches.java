@@ -264,12 +264,7 @@ final class ModelBatches implements BatchAcceptor.Changes {
             return ModelStorage.stale();
         }
         List<ModelBatch> kept = named(call.kept());
-        List<BatchId> required = world.has(BrokenRule.ACCEPTS_WITHOUT_BATCH)
-                ? Lists.transform(kept, held -> held.batch.id())
-                : call.kept();
-        boolean isAsked = !world.has(BrokenRule.ASKS_ONLY_PROMISERS)
-                || termsOf(call.partitions().first()).promised().equals(call.term());
-        if (!isAsked || !acceptor.accept(call.term(), call.partitions(), required, this)) {
+        if (!acceptor.accept(call.term(), call.partitions(), call.kept(), this)) {
             return ended();
         }
         kept.forEach(held ->

@@ -140,7 +140,7 @@ final class ModelCommand {
         CompletableFuture<EpochVerdict> verdict = new CompletableFuture<>();
         process.homes.confirm(uses, deadlineNanos, verdict::complete);
         world.then(verdict, found -> {
-            isAnswered = found == EpochVerdict.COUNTS || world.has(BrokenRule.READS_WITHOUT_LEASE);
+            isAnswered = found == EpochVerdict.COUNTS;
             if (isAnswered) {
                 world.ledger.read(sight, before);
             } else {
