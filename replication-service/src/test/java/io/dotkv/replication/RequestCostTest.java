@@ -184,7 +184,8 @@ class RequestCostTest {
                 false,
                 false,
                 deadline(),
-                staged == null ? null : epochs, true);
+                staged == null ? null : epochs,
+                true);
     }
 
     private Operation<?> put(int number) {

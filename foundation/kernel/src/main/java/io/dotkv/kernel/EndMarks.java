@@ -71,7 +71,8 @@ public record EndMarks(List<Leaf> marks) {
      * each, and then the bounds of its runs in 8 bytes each. A floor has no bounds.
      */
     public static Bytes payloadOf(DotSet clock) {
-        int bounds = IntStream.range(0, clock.actorCount()).map(clock::boundCount).sum();
+        int bounds =
+                IntStream.range(0, clock.actorCount()).map(clock::boundCount).sum();
         ByteBuffer out = ByteBuffer.allocate(
                 3 * Integer.BYTES * (clock.floors().size() + clock.actorCount()) + Long.BYTES * bounds);
         for (Actor floor : clock.floors()) {

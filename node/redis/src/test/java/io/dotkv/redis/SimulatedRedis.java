@@ -1,8 +1,5 @@
 package io.dotkv.redis;
 
-import io.dotkv.storage.api.Requests;
-import io.dotkv.storage.api.PartitionClock;
-import io.dotkv.storage.api.Outcome;
 import io.dotkv.bus.Bus;
 import io.dotkv.bus.BusPorts;
 import io.dotkv.bus.FarMembers;
@@ -50,6 +47,9 @@ import io.dotkv.replication.api.RequestContext;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.batch.BatchingApi;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.PartitionClock;
+import io.dotkv.storage.api.Requests;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;

@@ -42,7 +42,8 @@ public record RunCommands(
         boolean mayBeRetry,
         boolean isRetry,
         long deadlineNanos,
-        @Nullable ProgramEpochs epochs, boolean needsDeltas)
+        @Nullable ProgramEpochs epochs,
+        boolean needsDeltas)
         implements Operation<List<Result<Executed>>> {
 
     public static final long LATCH_MILLIS = Requests.Execute.LATCH_MILLIS;
@@ -75,12 +76,32 @@ public record RunCommands(
 
     public RunCommands with(List<? extends KeyRequest> others, CommandId firstId, long otherHolder) {
         return new RunCommands(
-                others, level, firstId, otherHolder, instantMillis, staged, mayBeRetry, isRetry, deadlineNanos, epochs, needsDeltas);
+                others,
+                level,
+                firstId,
+                otherHolder,
+                instantMillis,
+                staged,
+                mayBeRetry,
+                isRetry,
+                deadlineNanos,
+                epochs,
+                needsDeltas);
     }
 
     public RunCommands retry(boolean marked) {
         return new RunCommands(
-                requests, level, id, holder, instantMillis, staged, mayBeRetry, marked, deadlineNanos, epochs, needsDeltas);
+                requests,
+                level,
+                id,
+                holder,
+                instantMillis,
+                staged,
+                mayBeRetry,
+                marked,
+                deadlineNanos,
+                epochs,
+                needsDeltas);
     }
 
     @Override

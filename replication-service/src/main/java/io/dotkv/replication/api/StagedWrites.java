@@ -39,7 +39,7 @@ public final class StagedWrites {
     private final Map<Key, NodeId> origins = new HashMap<>();
     private final boolean isAtomic;
     private int folded;
-private long bytes;
+    private long bytes;
     private @Nullable NodeId givenUpAt;
 
     /** @param isAtomic whether all commands must run at one node, so that there is only one part */
@@ -63,10 +63,10 @@ private long bytes;
 
     public synchronized void add(Write write) {
         if (write.execution.isFolded()) {
- folded++;
-} else {
- writes.add(write);
-}
+            folded++;
+        } else {
+            writes.add(write);
+        }
         origins.put(write.command.key(), write.origin);
         bytes += write.command.sizeBytes() + write.execution.weightBytes();
     }

@@ -169,7 +169,11 @@ final class BatchedCommit extends RunningCoordination<Runnable> {
         List<ProgramEpochs.Use> others = commit.epochs().uses().stream()
                 .filter(use -> !use.epoch().equals(epochs.get(use.partition())))
                 .toList();
-        var _ = new BeyondBatch(program.targets().under(Objects.requireNonNull(port.topology().get())), commit.deadlineNanos(), this)
+        var _ = new BeyondBatch(
+                        program.targets()
+                                .under(Objects.requireNonNull(port.topology().get())),
+                        commit.deadlineNanos(),
+                        this)
                 .send(Lists.transform(writes, write -> new PackedWrites.Write(write.delta(), "")), true)
                 .thenAccept(copies -> homes.confirmWrite(
                         copies, others, commit.deadlineNanos(), () -> ProgramCommit.SUBJECT, this::answer));

@@ -31,7 +31,10 @@ record BeyondBatch(TopologyTargets targets, long deadlineNanos, RunningCoordinat
     CompletionStage<Result<Integer>> send(List<PackedWrites.Write> writes, boolean areWhole) {
         int majority =
                 targets.majorityOf(targets.partitionOf(writes.getFirst().delta().key()));
-        if (!Iterables.any(writes, write -> targets.needsMoreThanBatch(targets.partitionOf(write.delta().key())))) {
+        if (!Iterables.any(
+                writes,
+                write -> targets.needsMoreThanBatch(
+                        targets.partitionOf(write.delta().key())))) {
             if (areWhole && targets.topology().hasRegions()) {
                 PackedWrites.joining(writes)
                         .all()

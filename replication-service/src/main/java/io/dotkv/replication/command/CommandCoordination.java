@@ -313,14 +313,15 @@ final class CommandCoordination {
     }
 
     /** Whether the present call should be given up, because its replica misses heartbeats. Only the newest targets
- * can know the next home. */ boolean canDoWithout(NodeId silent, CommandTargets newest) {
+     * can know the next home. */
+    boolean canDoWithout(NodeId silent, CommandTargets newest) {
         int from = results.size();
         return !beginsNoMore
                 && commands.subList(from, from + Math.max(1, sent)).stream().allMatch(command -> {
                     PartitionId partition = targets.partitionOf(command.key());
- if (targets.isFenced(partition, command)) {
- // No reply of a home that was replaced may be given.
- NodeId home = newest.homeOf(partition);
+                    if (targets.isFenced(partition, command)) {
+                        // No reply of a home that was replaced may be given.
+                        NodeId home = newest.homeOf(partition);
                         return home != null && !home.equals(silent);
                     }
                     NodeId next = replicaOf(partition, command);
@@ -551,7 +552,7 @@ final class CommandCoordination {
         Mode mode = new Mode(retries, sequence.durability())
                 .in(epoch)
                 .withIf(isBatched, Option.BATCHED)
-.withIf(isBatched && !sequence.isStaged() && targets.allowsFolding(sequence.operation()), Option.FOLDS)
+                .withIf(isBatched && !sequence.isStaged() && targets.allowsFolding(sequence.operation()), Option.FOLDS)
                 .withIf(route.acceptsLag(), Option.ACCEPTS_LAG)
                 .withIf(targets.isLocal(), Option.LOCAL)
                 .withIf(hasAsked, Option.HAS_ASKED)
@@ -616,8 +617,10 @@ final class CommandCoordination {
             hasFailed = true;
             return new Result.NotApplied<>(tooManyReplies(subjectOf(commands.get(index))));
         } else if (execution.isFolded()) {
- return new Result.Done<>(executed(execution, targets.majorityOf(targets.partitionOf(commands.get(index).key()))));
-} else if (execution.delta() == null) {
+            return new Result.Done<>(executed(
+                    execution,
+                    targets.majorityOf(targets.partitionOf(commands.get(index).key()))));
+        } else if (execution.delta() == null) {
             return new Result.Done<>(executed(execution, 0));
         }
         return switch (delivery) {

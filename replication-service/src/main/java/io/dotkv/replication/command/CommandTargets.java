@@ -1,12 +1,12 @@
 package io.dotkv.replication.command;
 
-import io.dotkv.replication.api.RunCommands;
 import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.LatchRequest;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.RunCommands;
 import io.dotkv.storage.api.HomeEpoch;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;

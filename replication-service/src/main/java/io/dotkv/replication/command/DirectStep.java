@@ -58,7 +58,7 @@ final class DirectStep extends Timers.Alarm {
             return otherwise.run(new CommandSequence(operation, 1));
         }
         Topology topology = targets.topology();
-boolean isBatched = !epoch.isNone() && targets.usesBatches();
+        boolean isBatched = !epoch.isNone() && targets.usesBatches();
         DirectStep step = new DirectStep(operation, topology.all().getFirst(), port, otherwise);
         step.own.execute(
                 new Requests.Execute(
@@ -71,7 +71,8 @@ boolean isBatched = !epoch.isNone() && targets.usesBatches();
                                         Requests.Execute.Retries.NONE,
                                         operation.staged() == null ? Durability.AT_ONCE : Durability.UNDOABLE)
                                 .in(epoch)
-                                .withIf(isBatched, Option.BATCHED).withIf(isBatched && targets.allowsFolding(operation), Option.FOLDS)
+                                .withIf(isBatched, Option.BATCHED)
+                                .withIf(isBatched && targets.allowsFolding(operation), Option.FOLDS)
                                 .withIf(targets.isLocal(), Option.LOCAL)
                                 .withIf(!targets.isSingleNode(), Option.MAY_LACK_EXPIRY),
                         operation.deadlineNanos()),

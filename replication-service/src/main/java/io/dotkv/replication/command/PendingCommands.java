@@ -214,7 +214,10 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
     }
 
     private synchronized boolean giveUp(Awaited call) {
-        return coordination.canDoWithout(call.replica.node(), targets.under(Objects.requireNonNull(port.topology().get()))) && awaited.compareAndSet(call, null);
+        return coordination.canDoWithout(
+                        call.replica.node(),
+                        targets.under(Objects.requireNonNull(port.topology().get())))
+                && awaited.compareAndSet(call, null);
     }
 
     private Awaited await(ReplicaClient replica, Supplier<List<CommandEffect>> onSilence) {
@@ -529,7 +532,10 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
     private void spread(CommandEffect.Spread change) {
         if (Objects.requireNonNull(lastAnswered).call().mode().isBatched()) {
             Execution execution = change.execution();
-            var _ = new BeyondBatch(targets.under(Objects.requireNonNull(port.topology().get())), operation.deadlineNanos(), this)
+            var _ = new BeyondBatch(
+                            targets.under(Objects.requireNonNull(port.topology().get())),
+                            operation.deadlineNanos(),
+                            this)
                     .send(
                             List.of(new PackedWrites.Write(
                                     Objects.requireNonNull(execution.delta()), execution.requestId())),

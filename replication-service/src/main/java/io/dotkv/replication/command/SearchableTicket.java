@@ -10,7 +10,8 @@ import io.dotkv.storage.api.CallReceipt;
 import java.util.concurrent.CompletionStage;
 
 /** A ticket with the homes of the region for which it was issued. */
-record SearchableTicket(ProgramTicket ticket, Topology issuedUnder, Homes homes, RequestPorts port) implements IssuedTicket {
+record SearchableTicket(ProgramTicket ticket, Topology issuedUnder, Homes homes, RequestPorts port)
+        implements IssuedTicket {
 
     @Override
     public CompletionStage<CallReceipt> findReceipt(long deadlineNanos) {

@@ -1,6 +1,5 @@
 package io.dotkv.replication.command;
 
-import io.dotkv.replication.api.RunCommands;
 import com.google.common.collect.ImmutableSet;
 import io.dotkv.cluster.api.layout.Placement;
 import io.dotkv.cluster.api.layout.Regions;
@@ -13,6 +12,7 @@ import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.ProgramEpochs;
+import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.epoch.Homes;
 import io.dotkv.replication.route.Candidates;
 import io.dotkv.replication.route.FailureMessages;

@@ -96,9 +96,15 @@ final class BatchFlight {
     boolean isCommittedBy(IntPredicate holds) {
         return quorum.isReachedBy(holds)
                 && (catchingUp.isEmpty()
-                        || Iterables.all(batch.header().partitions(), partition -> electorates
-                                .of(partition)
-                                .knowAll(holds, member -> !catchingUp.getOrDefault(member, Set.of()).contains(partition))));
+                        || Iterables.all(
+                                batch.header().partitions(),
+                                partition -> electorates
+                                        .of(partition)
+                                        .knowAll(
+                                                holds,
+                                                member -> !catchingUp
+                                                        .getOrDefault(member, Set.of())
+                                                        .contains(partition))));
     }
 
     /** Counts a hold. Returns false if the other replicas have to be asked again. */

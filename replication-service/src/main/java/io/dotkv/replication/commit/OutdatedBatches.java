@@ -56,7 +56,8 @@ final class OutdatedBatches {
 
     private void catchUp(List<BatchHeader> outdated, Electorates electorates) {
         Topology topology = electorates.topology();
-        int own = topology.agreement().numberOf(topology.all().getFirst().node()).orElse(0);
+        int own =
+                topology.agreement().numberOf(topology.all().getFirst().node()).orElse(0);
         Set<PartitionId> needed = outdated.stream()
                 .flatMap(batch -> batch.partitions().stream())
                 .filter(partition -> topology.layout().placementOf(partition).isHeldBy(own))

@@ -37,8 +37,9 @@ public record RecoveryPlan(SortedSet<PartitionId> further, List<BatchId> kept, L
      * @param promises by member
      */
     public static boolean suffice(Collection<Electorate> electorates, Map<Integer, BatchCall.Prepared> promises) {
-        return electorates.stream().allMatch(each -> each.joint().isReachedBy(each.which(promises::containsKey))
-                && each.knowAll(promises::containsKey, member -> votes(promises.get(member), each)));
+        return electorates.stream()
+                .allMatch(each -> each.joint().isReachedBy(each.which(promises::containsKey))
+                        && each.knowAll(promises::containsKey, member -> votes(promises.get(member), each)));
     }
 
     private static boolean votes(BatchCall.@Nullable Prepared promise, Electorate electorate) {

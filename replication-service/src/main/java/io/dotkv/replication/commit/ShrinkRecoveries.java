@@ -53,8 +53,8 @@ public final class ShrinkRecoveries {
     public Set<PartitionId> pending(Topology topology) {
         ClusterState state = topology.agreement().state();
         SortedMap<String, List<PartitionId>> due = new TreeMap<>();
-        for (PartitionId partition : state.layout()
-                .which(each -> each.isMoving() && topology.supports(Feature.BATCHES))) {
+        for (PartitionId partition :
+                state.layout().which(each -> each.isMoving() && topology.supports(Feature.BATCHES))) {
             Placement placement = topology.layout().placementOf(partition);
             state.regions().groups(placement.current()).forEach((region, present) -> {
                 int staying = state.regions().within(placement.next(), region).length;

@@ -28,8 +28,7 @@ public final class Electorates {
     public Electorates(Topology topology) {
         this.topology = topology;
         this.groups = HomeGroup.allOf(topology).stream()
-                .filter(group -> !topology.hasRegions()
-                        || inRegion(Ints.toArray(group.members())).length > 0)
+                .filter(group -> !topology.hasRegions() || inRegion(Ints.toArray(group.members())).length > 0)
                 .toList();
         this.byPartition = new Electorate[topology.partitioning().partitions()];
         groups.forEach(group ->
@@ -46,7 +45,8 @@ public final class Electorates {
 
     /** Whether the region has no replica of a partition. The move that took the last ones has ended all batches. */
     public boolean hasLeft(PartitionId partition) {
-        return topology.hasRegions() && inRegion(topology.layout().placementOf(partition).holders()).length == 0;
+        return topology.hasRegions()
+                && inRegion(topology.layout().placementOf(partition).holders()).length == 0;
     }
 
     /** The last replicas of a region answer no reads any more, but still decide on the batches that they hold. */

@@ -49,7 +49,8 @@ class BatchFlightTest {
     void theSealOfABatchIsNoHoldUnderALaterPlacement() {
         c.beginMove(FIRST, 1, 3, 4);
 
-        assertThat(new BatchFlight(batch, new Electorates(c.topology()), 0).held(1, fence, 0)).isFalse();
+        assertThat(new BatchFlight(batch, new Electorates(c.topology()), 0).held(1, fence, 0))
+                .isFalse();
     }
 
     @Test

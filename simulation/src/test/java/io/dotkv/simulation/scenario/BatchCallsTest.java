@@ -67,32 +67,44 @@ class BatchCallsTest {
     private Consumer<Engine> atStart = _ -> {};
 
     @AutoClose
-    private final SimulatedCluster c = SimulatedCluster.of(SimulatedCluster.Setup.of(3).withDataLoss().with(new FaultHooks() {
-        @Override
-        public Engine engine(NodeId node, Engine real) {
-            atStart.accept(real);
-            return real;
-        }
+    private final SimulatedCluster c =
+            SimulatedCluster.of(SimulatedCluster.Setup.of(3).withDataLoss().with(new FaultHooks() {
+                @Override
+                public Engine engine(NodeId node, Engine real) {
+                    atStart.accept(real);
+                    return real;
+                }
 
-        @Override
-        public Storage client(NodeId caller, NodeId node, Storage real) {
-            return new TamperedStorage(real)
-                    .on(BatchCall.Replicate.class, call -> {
-                        if (call.batch() != null) {
-                            sent.add(call);
-                        }
-                        return forgetsHolds && call.batch() != null ? BatchFaults.acknowledged(call) : real.call(call);
-                    })
-                    .on(BatchCall.Prepare.class, call -> {
-                        prepares += caller.equals(node) ? 1 : 0;
-                        return node.name().equals(slow) ? BatchFaults.lost() : real.call(call);
-                    })
-                    .on(BatchCall.Accept.class, call -> (node.name().equals(slow) ? mayAccept.thenCompose(_ -> real.call(call)) : real.call(call)).thenApply(outcome -> outcome.map(it ->
-                            raisesFence ? new BatchCall.Accepted(1_000, it.known(), it.receipts(), it.since()) : it)))
-                    .on(BatchCall.CommitProgram.class, call -> (commits.isEmpty() ? firstCommit(call, real) : real.call(call))
-                            .whenComplete((outcome, _) -> commits.add(outcome)));
-        }
-    }));
+                @Override
+                public Storage client(NodeId caller, NodeId node, Storage real) {
+                    return new TamperedStorage(real)
+                            .on(BatchCall.Replicate.class, call -> {
+                                if (call.batch() != null) {
+                                    sent.add(call);
+                                }
+                                return forgetsHolds && call.batch() != null
+                                        ? BatchFaults.acknowledged(call)
+                                        : real.call(call);
+                            })
+                            .on(BatchCall.Prepare.class, call -> {
+                                prepares += caller.equals(node) ? 1 : 0;
+                                return node.name().equals(slow) ? BatchFaults.lost() : real.call(call);
+                            })
+                            .on(
+                                    BatchCall.Accept.class,
+                                    call -> (node.name().equals(slow)
+                                                    ? mayAccept.thenCompose(_ -> real.call(call))
+                                                    : real.call(call))
+                                            .thenApply(outcome -> outcome.map(it -> raisesFence
+                                                    ? new BatchCall.Accepted(
+                                                            1_000, it.known(), it.receipts(), it.since())
+                                                    : it)))
+                            .on(
+                                    BatchCall.CommitProgram.class,
+                                    call -> (commits.isEmpty() ? firstCommit(call, real) : real.call(call))
+                                            .whenComplete((outcome, _) -> commits.add(outcome)));
+                }
+            }));
 
     @BeforeEach
     void useOneKey() {
@@ -103,7 +115,8 @@ class BatchCallsTest {
         CallTicket ticket = ofFirstCommit.apply(call.receipts().getFirst().ticket());
         var use = call.epochs().firstEntry();
         CompletionStage<?> before = cancelsFirstCommit
-                ? home.call(new BatchCall.FindReceipt(call.placement(), use.getKey(), use.getValue(), ticket, call.deadlineNanos()))
+                ? home.call(new BatchCall.FindReceipt(
+                        call.placement(), use.getKey(), use.getValue(), ticket, call.deadlineNanos()))
                 : CompletableFuture.completedFuture(true);
         return before.thenCompose(_ -> home.call(new BatchCall.CommitProgram(
                 call.placement(),
@@ -128,7 +141,8 @@ class BatchCallsTest {
     }
 
     private void assertThatAScriptRunsAgain() {
-        assertThat(c.await(client("n2").script(List.of("k"), keyspace -> ProgramClient.call(keyspace, List.of("incr k", "incr k")))))
+        assertThat(c.await(client("n2")
+                        .script(List.of("k"), keyspace -> ProgramClient.call(keyspace, List.of("incr k", "incr k")))))
                 .isEqualTo(Reply.of(2));
         assertThat(commits).containsExactly(Outcome.done(false), Outcome.done(true));
     }
@@ -180,7 +194,8 @@ class BatchCallsTest {
         write();
         long layout = c.layout().version();
 
-        assertThat(refusalOf(prepare(layout, Map.of(c.partitionOf("k"), new HomeEpoch(9, 3)))).cause())
+        assertThat(refusalOf(prepare(layout, Map.of(c.partitionOf("k"), new HomeEpoch(9, 3))))
+                        .cause())
                 .isEqualTo(Refusal.Cause.EPOCH_ENDED);
         assertThat(refusalOf(prepare(layout + 1, Map.of())).reason()).isEqualTo(Refusal.Reason.STALE_PLACEMENT);
     }
@@ -191,9 +206,14 @@ class BatchCallsTest {
         ScriptedNode home = c.node("n1");
         call("n1", prepare(c.layout().version(), Map.of()));
         var find = new BatchCall.FindReceipt(
-                c.layout().version(), c.partitionOf("k"), new HomeEpoch(1, 1), new CallTicket(1, 1, 1, 1), home.deadlineNanos());
+                c.layout().version(),
+                c.partitionOf("k"),
+                new HomeEpoch(1, 1),
+                new CallTicket(1, 1, 1, 1),
+                home.deadlineNanos());
 
-        assertThat(FailureMessages.refused("The call", home.id(), ((Outcome.Refused<?>) call("n1", find)).refusal()).message())
+        assertThat(FailureMessages.refused("The call", home.id(), ((Outcome.Refused<?>) call("n1", find)).refusal())
+                        .message())
                 .contains("have yet to decide")
                 .doesNotContain("layout");
     }
@@ -230,9 +250,12 @@ class BatchCallsTest {
     @CsvSource({"7, 8", "8, 7"})
     void ofTwoRecordsOfABatchTheOneWithTheLaterTermCounts(int first, int second) {
         CommandBatch batch = write();
-        restartWith(batch.in(new Term(first, 1)).encode(), batch.in(new Term(second, 1)).encode());
+        restartWith(
+                batch.in(new Term(first, 1)).encode(),
+                batch.in(new Term(second, 1)).encode());
 
-        assertThat(call("n2", new BatchCall.Fetch(batch.id(), 0)).map(held -> held.orElseThrow().header()))
+        assertThat(call("n2", new BatchCall.Fetch(batch.id(), 0))
+                        .map(held -> held.orElseThrow().header()))
                 .isEqualTo(Outcome.done(batch.header().in(new Term(8, 1))));
     }
 
@@ -242,9 +265,11 @@ class BatchCallsTest {
         CommandBatch batch = write();
         restartWith(isDamaged ? Bytes.utf8("damaged") : batch.encode());
 
-        assertThat(call("n2", new Requests.Clocks(Set.of(c.partitionOf("k")))).map(all -> all.getFirst().voting()))
+        assertThat(call("n2", new Requests.Clocks(Set.of(c.partitionOf("k"))))
+                        .map(all -> all.getFirst().voting()))
                 .isEqualTo(Outcome.done(!isDamaged));
-        var hold = new BatchCall.Replicate(c.layout().version(), batch.in(new Term(1_000, 1)), List.of(), List.of(), false, 0);
+        var hold = new BatchCall.Replicate(
+                c.layout().version(), batch.in(new Term(1_000, 1)), List.of(), List.of(), false, 0);
         assertThat(call("n2", hold).map(ack -> ack.catchingUp().isEmpty())).isEqualTo(Outcome.done(!isDamaged));
     }
 

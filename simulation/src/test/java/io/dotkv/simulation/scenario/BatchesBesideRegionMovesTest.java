@@ -63,11 +63,18 @@ class BatchesBesideRegionMovesTest {
                         if (isFar && caller.name().startsWith("us")) {
                             crossings.add(caller + " prepares a term at " + node);
                         }
-                        return losesNews && !isFar && node.name().startsWith("us") ? BatchFaults.lost() : real.call(call);
+                        return losesNews && !isFar && node.name().startsWith("us")
+                                ? BatchFaults.lost()
+                                : real.call(call);
                     })
-                    .on(Requests.Clocks.class, call -> holdsMove && isFar && caller.name().startsWith("eu") ? BatchFaults.lost() : real.call(call))
+                    .on(
+                            Requests.Clocks.class,
+                            call -> holdsMove && isFar && caller.name().startsWith("eu")
+                                    ? BatchFaults.lost()
+                                    : real.call(call))
                     .on(Requests.Absorb.class, call -> {
-                        if (call.message() instanceof PullMessage.End end && !end.terms().equals(TermState.NONE)) {
+                        if (call.message() instanceof PullMessage.End end
+                                && !end.terms().equals(TermState.NONE)) {
                             termsOfDonors.add(end.terms());
                         }
                         return losesDeltas ? BatchFaults.lost() : real.call(call);
@@ -138,7 +145,8 @@ class BatchesBesideRegionMovesTest {
         beginMove(SimulatedCluster.Setup.ofRegions(before).withNodesIn("us", 3), after);
 
         assertThat(c.nodes())
-                .filteredOn(node -> node.region().equals(next) && !node.rows(Bytes.utf8("k")).isEmpty())
+                .filteredOn(node -> node.region().equals(next)
+                        && !node.rows(Bytes.utf8("k")).isEmpty())
                 .hasSizeGreaterThan(1);
     }
 
@@ -177,7 +185,8 @@ class BatchesBesideRegionMovesTest {
 
     @Test
     void aNewRegionGetsNoTermsOfItsDonors() {
-        c = SimulatedCluster.of(SimulatedCluster.Setup.ofRegions("eu=3").withNodesIn("us", 1).with(faults));
+        c = SimulatedCluster.of(
+                SimulatedCluster.Setup.ofRegions("eu=3").withNodesIn("us", 1).with(faults));
         c.commanded("k");
         c.await(run("eu1", "incr k"));
         c.setCounts("us=1");

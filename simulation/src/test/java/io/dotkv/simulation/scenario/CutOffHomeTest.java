@@ -96,7 +96,8 @@ class CutOffHomeTest {
         assertThat(c.await(client("n1").pipeline(List.of("incr count", "scard set"))))
                 .containsExactly(Reply.of(isKept ? 3 : 2), Reply.of(isKept ? 1 : 200));
         assertThat(c.await(c.node("n2").machine().storage().call(new Requests.Clocks(Set.of())))
-                        .map(all -> Iterables.all(all, each -> each.clock().equals(each.clock().base()))))
+                        .map(all -> Iterables.all(
+                                all, each -> each.clock().equals(each.clock().base()))))
                 .as("the clocks have no gaps")
                 .isEqualTo(Outcome.done(true));
     }

@@ -56,7 +56,8 @@ class ExpiredLatchesTest {
                             run.mayBeRetry(),
                             run.isRetry(),
                             run.deadlineNanos(),
-                            untimed, true)
+                            untimed,
+                            true)
                     : operation;
         }
     }

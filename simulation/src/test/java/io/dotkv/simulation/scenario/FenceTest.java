@@ -780,7 +780,8 @@ class FenceTest {
                         false,
                         false,
                         c.node(node).deadlineNanos(),
-                        epochs, true))
+                        epochs,
+                        true))
                 .thenApply(result -> result.flatMap(List::getFirst))
                 .thenApply(result -> result instanceof Result.Done<Executed>(Executed done)
                         ? done.reply()

@@ -145,7 +145,8 @@ class HomeReportsTest {
                 false,
                 false,
                 c.node(node).deadlineNanos(),
-                null, true);
+                null,
+                true);
         assertThat(c.await(c.node(node).replication().run(run)).flatMap(List::getFirst))
                 .isInstanceOf(Result.Done.class);
     }

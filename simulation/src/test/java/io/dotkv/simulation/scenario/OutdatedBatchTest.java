@@ -30,20 +30,23 @@ class OutdatedBatchTest {
     private boolean losesPulls;
 
     @AutoClose
-    private final SimulatedCluster c = SimulatedCluster.of(SimulatedCluster.Setup.of(3).with(new FaultHooks() {
-        @Override
-        public Storage client(NodeId caller, NodeId node, Storage real) {
-            return BatchFaults.losing(
-                            BatchFaults.withoutNews(real, () -> losesPulls && node.name().equals("n3")),
-                            () -> losesBatches && node.name().equals("n2"))
-                    .on(Requests.Absorb.class, call -> losesPulls ? BatchFaults.lost() : real.call(call))
-                    .on(Requests.Read.class, call -> switch (losesBatches ? node.name() : "") {
-                        case "n1" -> BatchFaults.lost();
-                        case "n3" -> mayRead.thenCompose(_ -> real.call(call));
-                        default -> real.call(call);
-                    });
-        }
-    }));
+    private final SimulatedCluster c =
+            SimulatedCluster.of(SimulatedCluster.Setup.of(3).with(new FaultHooks() {
+                @Override
+                public Storage client(NodeId caller, NodeId node, Storage real) {
+                    return BatchFaults.losing(
+                                    BatchFaults.withoutNews(
+                                            real,
+                                            () -> losesPulls && node.name().equals("n3")),
+                                    () -> losesBatches && node.name().equals("n2"))
+                            .on(Requests.Absorb.class, call -> losesPulls ? BatchFaults.lost() : real.call(call))
+                            .on(Requests.Read.class, call -> switch (losesBatches ? node.name() : "") {
+                                case "n1" -> BatchFaults.lost();
+                                case "n3" -> mayRead.thenCompose(_ -> real.call(call));
+                                default -> real.call(call);
+                            });
+                }
+            }));
 
     @Test
     void aSlowGetThatHasReadAnotherReplicaBeforeSeesTheBatch() {

@@ -129,7 +129,8 @@ class ProgramPartsTest {
                 run.mayBeRetry(),
                 run.isRetry(),
                 run.deadlineNanos(),
-                run.epochs(), true);
+                run.epochs(),
+                true);
     }
 
     private KeyRequest insteadOf(KeyRequest request) {

@@ -37,15 +37,16 @@ class ScriptBesideRecoveryTest {
     private HomeEpoch epoch = HomeEpoch.NONE;
 
     @AutoClose
-    private final SimulatedCluster c = SimulatedCluster.of(SimulatedCluster.Setup.of(3).with(new FaultHooks() {
-        @Override
-        public Storage client(NodeId caller, NodeId node, Storage real) {
-            return new TamperedStorage(real).on(BatchCall.Open.class, call -> {
-                call.epochs().values().forEach(opened -> epoch = opened);
-                return real.call(call);
-            });
-        }
-    }));
+    private final SimulatedCluster c =
+            SimulatedCluster.of(SimulatedCluster.Setup.of(3).with(new FaultHooks() {
+                @Override
+                public Storage client(NodeId caller, NodeId node, Storage real) {
+                    return new TamperedStorage(real).on(BatchCall.Open.class, call -> {
+                        call.epochs().values().forEach(opened -> epoch = opened);
+                        return real.call(call);
+                    });
+                }
+            }));
 
     @ParameterizedTest
     @ValueSource(strings = {"n1", "n2"})

@@ -101,7 +101,9 @@ final class ModelBatches implements BatchAcceptor.Changes {
     }
 
     boolean drop(BatchCall.Drop call) {
-        named(call.caughtUp()).stream().filter(held -> held.isOutdated() && !world.has(BrokenRule.OUTDATED_BATCH_STAYS)).forEach(this::remove);
+        named(call.caughtUp()).stream()
+                .filter(held -> held.isOutdated() && !world.has(BrokenRule.OUTDATED_BATCH_STAYS))
+                .forEach(this::remove);
         return true;
     }
 
@@ -174,7 +176,8 @@ final class ModelBatches implements BatchAcceptor.Changes {
         Set<PartitionId> catchingUp = new TreeSet<>();
         if (batch != null && !world.has(BrokenRule.LOST_DISK_COMMITS)) {
             catchingUp.addAll(batch.header().partitions());
-            catchingUp.removeAll(Maps.filterValues(storage.replicas, replica -> replica.votes).keySet());
+            catchingUp.removeAll(Maps.filterValues(storage.replicas, replica -> replica.votes)
+                    .keySet());
         }
         return (syncs ? sync() : ModelStorage.done(true)).thenApply(_ -> Outcome.done(ack(call, catchingUp)));
     }
@@ -307,6 +310,7 @@ final class ModelBatches implements BatchAcceptor.Changes {
                 storage.process.monotonicNanos() + (world.odds.strikes(world.odds.hastyRecoveries) ? 60 * SECOND : 0);
         return Lists.newArrayList(Lists.transform(
                 which(_ -> !world.has(BrokenRule.ONLY_HOMES_RECOVER)),
-                held -> new BatchCall.HeldHeader(held.batch.header(), held.isTentative(), held.isOutdated(), nowNanos - held.sinceNanos)));
+                held -> new BatchCall.HeldHeader(
+                        held.batch.header(), held.isTentative(), held.isOutdated(), nowNanos - held.sinceNanos)));
     }
 }

@@ -98,7 +98,9 @@ final class ModelCommand {
     private void wrote(@Nullable CallTicket ticket, Outcome<Ledger.Run> outcome) {
         if (ticket != null && outcome instanceof Outcome.Unknown) {
             world.then(
-                    new ReceiptSearch(ticket, first, deadlineNanos, process.homes, process.port).start(process.topology()), this::found);
+                    new ReceiptSearch(ticket, first, deadlineNanos, process.homes, process.port)
+                            .start(process.topology()),
+                    this::found);
             return;
         }
         process.homes.tickets().end(ticket);

@@ -186,7 +186,10 @@ final class ModelHome {
     CompletionStage<Outcome<CallReceipt>> find(BatchCall.FindReceipt call) {
         ModelReplica replica = storage.replicas.get(call.partition());
         CallTicket ticket = call.ticket();
-        if (replica == null || !isHome(replica, call.epoch()) || (isPending(ticket) && !world.has(BrokenRule.CANCELS_PENDING_CALL)) || !isOpen(call.partition())) {
+        if (replica == null
+                || !isHome(replica, call.epoch())
+                || (isPending(ticket) && !world.has(BrokenRule.CANCELS_PENDING_CALL))
+                || !isOpen(call.partition())) {
             return ModelStorage.stale();
         }
         CallReceipt found = storage.batches.receipts.find(ticket);

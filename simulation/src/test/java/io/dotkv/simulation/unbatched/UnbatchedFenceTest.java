@@ -514,7 +514,8 @@ class UnbatchedFenceTest {
                         false,
                         false,
                         c.node(node).deadlineNanos(),
-                        epochs, true))
+                        epochs,
+                        true))
                 .thenApply(result -> result.flatMap(List::getFirst))
                 .thenApply(result -> result instanceof Result.Done<Executed>(Executed done)
                         ? done.reply()

@@ -324,7 +324,8 @@ class DatabaseRegionTest {
                         false,
                         false,
                         node.deadlineNanos(),
-                        program, true));
+                        program,
+                        true));
     }
 
     private void begin(String region) {

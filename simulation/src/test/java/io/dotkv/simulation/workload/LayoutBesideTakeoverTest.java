@@ -1,22 +1,23 @@
 package io.dotkv.simulation.workload;
 
-import io.dotkv.storage.api.Storage;
-import io.dotkv.simulation.TamperedStorage;
-import io.dotkv.simulation.machine.FaultHooks;
-import io.dotkv.storage.api.Requests;
-import io.dotkv.kernel.NodeId;
-import io.dotkv.simulation.redis.PipelineAnswer;
-import org.junit.jupiter.api.Tag;
-import java.util.function.Supplier;
-import java.util.concurrent.CompletableFuture;
+import static io.dotkv.simulation.SimulatedCluster.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.dotkv.cluster.admin.DatabaseAdmin;
-import java.util.List;
-import io.dotkv.simulation.redis.Pipeline;
-import org.junit.jupiter.api.Test;
+import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionRule;
 import io.dotkv.simulation.SimulatedCluster;
-import static org.assertj.core.api.Assertions.assertThat;
-import static io.dotkv.simulation.SimulatedCluster.SECOND;
+import io.dotkv.simulation.TamperedStorage;
+import io.dotkv.simulation.machine.FaultHooks;
+import io.dotkv.simulation.redis.Pipeline;
+import io.dotkv.simulation.redis.PipelineAnswer;
+import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.Storage;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
 /** A call waits for its home while the layout changes, and that home then fails. */
 @Tag("simulation")
 class LayoutBesideTakeoverTest {
@@ -25,7 +26,9 @@ class LayoutBesideTakeoverTest {
         @Override
         public Storage client(NodeId caller, NodeId node, Storage real) {
             return new TamperedStorage(real)
-                    .on(Requests.Execute.class, call -> sent.complete(true) ? new CompletableFuture<>() : real.call(call));
+                    .on(
+                            Requests.Execute.class,
+                            call -> sent.complete(true) ? new CompletableFuture<>() : real.call(call));
         }
     };
 

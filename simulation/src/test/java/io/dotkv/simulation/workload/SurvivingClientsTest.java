@@ -101,7 +101,7 @@ class SurvivingClientsTest {
         }
         CompletableFuture<?> ended = CommandRounds.all(clients.stream().map(Client::repeat));
         c.passUntil(() -> clients.stream().noneMatch(client -> client.answers.isEmpty()));
-        c.pass(7 * turn * MILLI);
+        c.pass(7L * turn * MILLI);
 
         isOver = true;
         switch (fault) {
@@ -115,7 +115,8 @@ class SurvivingClientsTest {
         c.await(CommandRounds.all(clients.stream().map(Client::repeat)));
 
         assertThat(clients.stream()
-                        .filter(client -> client.answers.size() > 1 || !client.answers.getFirst().isDone())
+                        .filter(client -> client.answers.size() > 1
+                                || !client.answers.getFirst().isDone())
                         .map(client -> client.round + " at " + client.node.name() + ": " + client.answers)
                         .map(text -> text.replace(BIG, "BIG")))
                 .isEmpty();
@@ -148,7 +149,8 @@ class SurvivingClientsTest {
                 node.machine().endpoint().in(10 * MILLI, () -> due.complete(null));
                 replies = replies.thenCombine(
                         due.thenCompose(_ -> send(connections[1])),
-                        (first, second) -> Stream.concat(first.stream(), second.stream()).toList());
+                        (first, second) ->
+                                Stream.concat(first.stream(), second.stream()).toList());
             }
             return replies.thenCompose(all -> {
                 // A fault may abort a transaction that watches keys.
@@ -160,7 +162,8 @@ class SurvivingClientsTest {
         }
 
         private CompletableFuture<List<Reply>> send(String lines) {
-            Pipeline pipeline = new Pipeline(0, List.of(lines.replace("BIG", BIG).split(";", -1)), _ -> {});
+            Pipeline pipeline =
+                    new Pipeline(0, List.of(lines.replace("BIG", BIG).split(";", -1)), _ -> {});
             return sessions.run(node.machine(), pipeline.requests()).toCompletableFuture();
         }
     }

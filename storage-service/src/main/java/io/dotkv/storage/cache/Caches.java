@@ -196,8 +196,8 @@ public final class Caches {
         if (delta != null) {
             wrote(delta);
         } else if (execution.isFolded()) {
- wrote(key, command.sizeBytes());
-}
+            wrote(key, command.sizeBytes());
+        }
         boolean counts = share != null && share.ranking() == CacheRule.Ranking.LFU;
         if (execution.effect() == Executed.Effect.DELETED) {
             uses.get().forget(key);

@@ -1,6 +1,5 @@
 package io.dotkv.storage.collection;
 
-import java.util.function.Predicate;
 import com.google.common.primitives.Longs;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
@@ -42,6 +41,7 @@ import io.dotkv.storage.replica.write.RowSummary;
 import io.dotkv.storage.replica.write.RowWriter;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -173,11 +173,11 @@ public final class CommandRunner {
         hot.keepEveryRead(attempt.mode.isUndoable());
         try {
             Execution execution = stage(command, attempt, keys);
- if (keys != null) {
- keys.ran(command, execution);
- }
- return execution;
- } finally {
+            if (keys != null) {
+                keys.ran(command, execution);
+            }
+            return execution;
+        } finally {
             hot.keepEveryRead(false);
         }
     }
@@ -195,7 +195,8 @@ public final class CommandRunner {
             Edit edit = open.editFor(state);
             Delta delta = edit.isEmpty()
                     ? null
-                    : new Change(key, state, edit, attempt).planned(Reply.OK, Row.EMPTY, EarlyExpiries.NONE, PopChanges.NONE);
+                    : new Change(key, state, edit, attempt)
+                            .planned(Reply.OK, Row.EMPTY, EarlyExpiries.NONE, PopChanges.NONE);
             keys.sealed(key);
             return delta;
         } finally {
@@ -217,35 +218,46 @@ public final class CommandRunner {
         Key key = command.key();
         requireUnknown(requestIdOf(command, attempt), key, attempt);
         OpenKey open = keys == null ? null : keys.get(key);
- if (open != null && !mayFold(command, attempt)) {
- throw new OpenKeys.MustSealException();
- }
- Edit edit = new Edit();
+        if (open != null && !mayFold(command, attempt)) {
+            throw new OpenKeys.MustSealException();
+        }
+        Edit edit = new Edit();
         StoredKey state = open(key, attempt);
         Key popKey = PendingPop.rowOf(command);
         Row popRow = popKey == null ? Row.EMPTY : ports.row(popKey);
-        boolean isPending = popKey != null && !popRow.liveAt(attempt.nowMillis).leaves().isEmpty();
+        boolean isPending =
+                popKey != null && !popRow.liveAt(attempt.nowMillis).leaves().isEmpty();
         try {
             Reply reply;
             EarlyExpiries early;
             try (state) {
                 reply = replyOf(
                         isPending ? PendingPop.with(command, popRow.leaves().getFirst()) : command,
-                        new Slot(open == null ? state : open.over(state), edit, attempt.nowMillis, attempt.id, maxValueBytes, Slot.writerOf(attempt.own)));
- boolean changes = !(reply instanceof Reply.Failed) && !edit.isEmpty();
- OpenKey folded = changes && keys != null && mayFold(command, attempt) ? keys.fold(key, state, edit, attempt) : null;
- if (folded != null) {
- return Execution.folded(reply, folded.kind() == null ? Executed.Effect.DELETED : Executed.Effect.CHANGED);
- } else if (open != null && (changes || PendingPop.areDeletedBy(command, edit))) {
- throw new OpenKeys.MustSealException();
- } else if (open != null) {
- return Execution.unchanged(reply);
- }
+                        new Slot(
+                                open == null ? state : open.over(state),
+                                edit,
+                                attempt.nowMillis,
+                                attempt.id,
+                                maxValueBytes,
+                                Slot.writerOf(attempt.own)));
+                boolean changes = !(reply instanceof Reply.Failed) && !edit.isEmpty();
+                OpenKey folded = changes && keys != null && mayFold(command, attempt)
+                        ? keys.fold(key, state, edit, attempt)
+                        : null;
+                if (folded != null) {
+                    return Execution.folded(
+                            reply, folded.kind() == null ? Executed.Effect.DELETED : Executed.Effect.CHANGED);
+                } else if (open != null && (changes || PendingPop.areDeletedBy(command, edit))) {
+                    throw new OpenKeys.MustSealException();
+                } else if (open != null) {
+                    return Execution.unchanged(reply);
+                }
                 early = EarlyExpiries.of(state, edit, attempt.homes);
             }
             boolean changesNothing = reply instanceof Reply.Failed || edit.isEmpty();
-            PopChanges pops =
-                    reply instanceof Reply.Failed ? PopChanges.NONE : PopChanges.of(ports, command, edit, attempt.nowMillis);
+            PopChanges pops = reply instanceof Reply.Failed
+                    ? PopChanges.NONE
+                    : PopChanges.of(ports, command, edit, attempt.nowMillis);
             Delta endMark = changesNothing && !isPending && !early.areNone()
                     ? pops.addTo(new Change(command, state, edit, attempt).writeOf(key, state.row()))
                             .stageEndMark(early.markMillis())
@@ -269,7 +281,8 @@ public final class CommandRunner {
                 Key first = pops.records().firstEntry().getKey();
                 KeyWrite write = new Change(command, state, edit, attempt).writeOf(first, ports.row(first));
                 String requestId = requestIdOf(command, attempt);
-                return Execution.staged(reply, Executed.Effect.NONE, pops.addTo(write).stage(requestId), requestId);
+                return Execution.staged(
+                        reply, Executed.Effect.NONE, pops.addTo(write).stage(requestId), requestId);
             } else if (changesNothing) {
                 return attempt.isRepeatedByHome()
                                 && !attempt.mode.isUndoable()
@@ -334,7 +347,10 @@ public final class CommandRunner {
     private static Reply replyOf(Command command, Slot slot) {
         try {
             return command.run(slot);
-        } catch (NotServedException | LargeCollection.StaleIndexException | OpenKeys.MustSealException | EngineException e) {
+        } catch (NotServedException
+                | LargeCollection.StaleIndexException
+                | OpenKeys.MustSealException
+                | EngineException e) {
             throw e;
         } catch (RuntimeException e) {
             LOG.error(
@@ -449,21 +465,21 @@ public final class CommandRunner {
         private final @Nullable Key popKey;
 
         /** Tells the list elements that have no past. */
- private final Predicate<Bytes> isFresh;
+        private final Predicate<Bytes> isFresh;
 
- private String requestId;
+        private String requestId;
 
- /** For a {@link NetEdit}. */
- Change(Key key, StoredKey state, Edit edit, Attempt attempt) {
- this.key = key;
- this.popKey = null;
- this.state = state;
- this.edit = edit;
- this.attempt = attempt;
- this.drainsStream = false;
- this.isFresh = _ -> true;
- this.requestId = "";
- }
+        /** For a {@link NetEdit}. */
+        Change(Key key, StoredKey state, Edit edit, Attempt attempt) {
+            this.key = key;
+            this.popKey = null;
+            this.state = state;
+            this.edit = edit;
+            this.attempt = attempt;
+            this.drainsStream = false;
+            this.isFresh = _ -> true;
+            this.requestId = "";
+        }
 
         Change(Command command, StoredKey state, Edit edit, Attempt attempt) {
             this.key = command.key();
@@ -473,7 +489,7 @@ public final class CommandRunner {
             this.attempt = attempt;
             this.drainsStream = edit.kind() == Kind.STREAM && !command.wakesWaiters();
             this.isFresh = name -> FreshElements.isFresh(name, attempt);
-this.requestId = requestIdOf(command, attempt);
+            this.requestId = requestIdOf(command, attempt);
         }
 
         Execution stage(Reply reply, Row popRow, EarlyExpiries early, PopChanges pops) {
@@ -564,7 +580,8 @@ this.requestId = requestIdOf(command, attempt);
             strings.preferWholeValue();
             KeyWrite write = pops.addTo(writeOf(key, state.row()));
             if (popKey != null && reply instanceof Reply.Bulk(Bytes taken)) {
-                boolean outlivesQueue = Objects.requireNonNull(PopRow.of(popKey)).outlivesQueue();
+                boolean outlivesQueue =
+                        Objects.requireNonNull(PopRow.of(popKey)).outlivesQueue();
                 write.pendingPop(popKey, popRow).putString(taken, true, outlivesQueue ? 0 : state.expiresMillis());
             } else if (popKey != null) {
                 write.pendingPop(popKey, popRow).remove(_ -> true);

@@ -48,7 +48,7 @@ final class EditPlanner {
     private final KeyWrite write;
     private final CommandRunner.Attempt attempt;
     private final FreshElements fresh;
-private final Predicate<Bytes> isFresh;
+    private final Predicate<Bytes> isFresh;
     private final long expiresMillis;
 
     /**
@@ -58,8 +58,14 @@ private final Predicate<Bytes> isFresh;
      */
     private final ExpiryRole keeping;
 
-    EditPlanner(StoredKey state, Edit edit, KeyWrite write, CommandRunner.Attempt attempt, FreshElements fresh, Predicate<Bytes> isFresh) {
-this.isFresh = isFresh;
+    EditPlanner(
+            StoredKey state,
+            Edit edit,
+            KeyWrite write,
+            CommandRunner.Attempt attempt,
+            FreshElements fresh,
+            Predicate<Bytes> isFresh) {
+        this.isFresh = isFresh;
         this.attempt = attempt;
         this.fresh = fresh;
         this.state = state;

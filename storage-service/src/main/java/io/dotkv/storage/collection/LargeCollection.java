@@ -96,7 +96,8 @@ final class LargeCollection implements AutoCloseable {
 
     boolean isEmpty() {
         if (isEmpty == null) {
-            isEmpty = ends.areNone() ? index.isEmptyAt(nowMillis) : index.isEmptyAt(ends.lastMillis()) && spared(1) == 0;
+            isEmpty =
+                    ends.areNone() ? index.isEmptyAt(nowMillis) : index.isEmptyAt(ends.lastMillis()) && spared(1) == 0;
         }
         return isEmpty;
     }

@@ -1,16 +1,16 @@
 package io.dotkv.storage.collection;
 
-import java.util.Objects;
-import io.dotkv.kernel.collections.Element;
 import com.google.common.collect.Iterables;
-import io.dotkv.kernel.collections.Edit;
-import io.dotkv.kernel.collections.Kind;
-import org.jspecify.annotations.Nullable;
-import io.dotkv.kernel.collections.StreamRecords;
-import io.dotkv.kernel.Bytes;
-import java.util.LinkedHashMap;
 import io.dotkv.commands.Argument;
-import com.google.common.math.LongMath;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.collections.Edit;
+import io.dotkv.kernel.collections.Element;
+import io.dotkv.kernel.collections.Kind;
+import io.dotkv.kernel.collections.StreamRecords;
+import java.util.LinkedHashMap;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The edits of several commands on one key, as a single edit. An edit <i>folds</i> into it only if no replica can tell
  * the difference, whatever it has written concurrently:
@@ -18,8 +18,8 @@ import com.google.common.math.LongMath;
  * <ul>
  *   <li>Changes of different elements fold, and so does a put that replaces a put.
  *   <li>Increments of a string or field add up, and stay an increment.
- *   <li>A push and its pop cancel, because no other replica knows that element. Any other removal leaves a mark with the
- *       time of the removed value, so that value has to be written first.
+ *   <li>A push and its pop cancel, because no other replica knows that element. Any other removal leaves a mark with
+ *       the time of the removed value, so that value has to be written first.
  * </ul>
  *
  * <p>One thread at a time.
@@ -27,7 +27,7 @@ import com.google.common.math.LongMath;
 final class NetEdit {
     private static final int SMALL_DIGITS = 15;
 
-private final Kind kind;
+    private final Kind kind;
 
     /** In the order of their last changes, because the record of a stream's writer must follow its entries. */
     private final LinkedHashMap<Bytes, Edit.Change> changes = new LinkedHashMap<>();
@@ -59,7 +59,9 @@ private final Kind kind;
         return switch (change) {
             case Edit.Put _ when kind == Kind.LIST -> FreshElements.isFresh(name, attempt);
             case Edit.Put(Element element) -> kind != Kind.HASH || element.expiresMillis() == 0;
-            case Edit.Add add -> kind == Kind.HASH && isSmall(add.amount().longValue(), add.result().value());
+            case Edit.Add add ->
+                kind == Kind.HASH
+                        && isSmall(add.amount().longValue(), add.result().value());
             case Edit.Remove _ -> true;
             case Edit.AddDecimal _, Edit.Expire _ -> false;
         };
@@ -76,11 +78,11 @@ private final Kind kind;
 
     /** Whether an edit that {@linkplain #mayFold may fold} can follow those so far. */
     boolean takes(Edit edit) {
-        
+
         return edit.kind() == kind
-                
                 && Iterables.all(
-                        edit.elements().sequencedEntrySet(), each -> follows(changes.get(each.getKey()), each.getValue()));
+                        edit.elements().sequencedEntrySet(),
+                        each -> follows(changes.get(each.getKey()), each.getValue()));
     }
 
     private boolean follows(Edit.@Nullable Change earlier, Edit.Change later) {

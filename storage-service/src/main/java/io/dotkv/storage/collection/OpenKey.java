@@ -1,35 +1,36 @@
 package io.dotkv.storage.collection;
 
-import io.dotkv.kernel.DotSet;
-import java.util.NavigableMap;
-import io.dotkv.kernel.Marks;
-import io.dotkv.kernel.Bytes;
-import io.dotkv.kernel.collections.Element;
-import io.dotkv.kernel.collections.Range;
-import java.util.ArrayList;
-import io.dotkv.kernel.collections.KeyState;
-import java.util.List;
-import io.dotkv.kernel.Leaf;
-import java.util.LinkedHashMap;
-import com.google.common.collect.Iterators;
-import io.dotkv.kernel.collections.CopyContext;
-import io.dotkv.kernel.Key;
-import java.util.TreeMap;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Iterator;
-import com.google.common.collect.Iterables;
-import io.dotkv.kernel.collections.Kind;
-import org.jspecify.annotations.Nullable;
-import java.util.Collections;
 import com.google.common.collect.AbstractIterator;
-import io.dotkv.kernel.collections.GroupIndex;
-import io.dotkv.kernel.types.LargeCollections;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Iterators;
 import com.google.common.collect.PeekingIterator;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.Marks;
+import io.dotkv.kernel.collections.CopyContext;
 import io.dotkv.kernel.collections.Edit;
-import java.util.Optional;
+import io.dotkv.kernel.collections.Element;
+import io.dotkv.kernel.collections.GroupIndex;
+import io.dotkv.kernel.collections.KeyState;
+import io.dotkv.kernel.collections.Kind;
+import io.dotkv.kernel.collections.Range;
 import io.dotkv.kernel.types.ElementLeaves;
+import io.dotkv.kernel.types.LargeCollections;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
 /**
  * A key that a batch or program has written, and therefore holds. Its further commands change no rows. They see the
  * stored key together with a {@link NetEdit}, and add to that edit. To <i>seal</i> the key is to stage the net edit as
@@ -62,12 +63,10 @@ final class OpenKey implements KeyState {
     private final List<Bytes> hidden = new ArrayList<>();
 
     private final DotSet clock;
-private StoredKey stored;
+    private StoredKey stored;
     private CommandRunner.Attempt last;
     private long size;
     private long weightBytes;
-
-    
 
     private record Direction(Range range, boolean isReverse) {}
 
@@ -75,7 +74,7 @@ private StoredKey stored;
         this.key = key;
         this.net = new NetEdit(kind);
         this.clock = stored.clock();
-this.stored = stored;
+        this.stored = stored;
         this.last = attempt;
         this.size = kind == Kind.STRING ? 1 : stored.size(kind);
         this.weightBytes = stored.row().weightBytes();
@@ -160,7 +159,9 @@ this.stored = stored;
     /** The net edit, to be planned on this state. The state learns which element rows need no second read. */
     Edit editFor(StoredKey state) {
         // If events leave the clock, an absent row can get a context.
-LargeCollection rows = absentRows.isEmpty() || !state.clock().containsAll(clock) ? null : state.collection(net.kind()).rows();
+        LargeCollection rows = absentRows.isEmpty() || !state.clock().containsAll(clock)
+                ? null
+                : state.collection(net.kind()).rows();
         if (rows != null) {
             absentRows.forEach(rows::noteAbsent);
         }
@@ -226,7 +227,9 @@ LargeCollection rows = absentRows.isEmpty() || !state.clock().containsAll(clock)
         }
         NavigableMap<Bytes, Element> own = writtenIn(range);
         Iterator<Element> walk = walks.computeIfAbsent(new Direction(range, isReverse), Ahead::new)
-                .mergedWith((isReverse ? own.descendingMap() : own).sequencedEntrySet().iterator());
+                .mergedWith((isReverse ? own.descendingMap() : own)
+                        .sequencedEntrySet()
+                        .iterator());
         Iterators.advance(walk, (int) skipped);
         return walk;
     }
@@ -253,7 +256,8 @@ LargeCollection rows = absentRows.isEmpty() || !state.clock().containsAll(clock)
     }
 
     private void weigh(Range range) {
-        weightBytes += weightOf((long) range.from().length() + (range.to() == null ? 0 : range.to().length()));
+        weightBytes += weightOf((long) range.from().length()
+                + (range.to() == null ? 0 : range.to().length()));
     }
 
     private NavigableMap<Bytes, Element> writtenIn(Range range) {
@@ -323,7 +327,9 @@ LargeCollection rows = absentRows.isEmpty() || !state.clock().containsAll(clock)
                 protected @Nullable Element computeNext() {
                     at = unchangedFrom(at);
                     if (at < elements.size()
-                            && (!own.hasNext() || isBefore(elements.get(at).order(), own.peek().getKey()))) {
+                            && (!own.hasNext()
+                                    || isBefore(
+                                            elements.get(at).order(), own.peek().getKey()))) {
                         return elements.get(at++);
                     }
                     return own.hasNext() ? own.next().getValue() : endOfData();
@@ -337,7 +343,8 @@ LargeCollection rows = absentRows.isEmpty() || !state.clock().containsAll(clock)
 
         private int unchangedFrom(int index) {
             int at = index;
-            while ((at < elements.size() || readMore()) && net.changeOf(elements.get(at).name()) != null) {
+            while ((at < elements.size() || readMore())
+                    && net.changeOf(elements.get(at).name()) != null) {
                 at++;
             }
             return at;

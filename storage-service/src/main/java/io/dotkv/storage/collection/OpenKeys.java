@@ -1,18 +1,19 @@
 package io.dotkv.storage.collection;
 
-import java.util.Objects;
+import io.dotkv.commands.Command;
+import io.dotkv.commands.Executed;
+import io.dotkv.commands.verbs.Verbs;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.collections.Edit;
 import io.dotkv.kernel.collections.Kind;
-import org.jspecify.annotations.Nullable;
 import io.dotkv.storage.api.Execution;
 import java.util.HashSet;
-import io.dotkv.commands.Command;
-import io.dotkv.commands.verbs.Verbs;
-import io.dotkv.commands.Executed;
-import io.dotkv.kernel.collections.Edit;
-import java.util.Set;
-import java.util.List;
 import java.util.LinkedHashMap;
-import io.dotkv.kernel.Key;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The {@linkplain OpenKey open keys} of one batch or program at one replica. The first write of a key is staged, and
  * only the next one opens it. That first write holds the key and ends each {@code WATCH} of it, even if all further

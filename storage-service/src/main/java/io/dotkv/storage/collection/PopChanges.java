@@ -22,9 +22,8 @@ import java.util.function.Predicate;
  * @param records the rows that change, as they are
  */
 record PopChanges(SequencedMap<Key, Row> records, Consumer<RowEdit> change) {
-    private static final Consumer<RowEdit> REMOVAL = row -> row.remove(_ -> true);
 
-    static final PopChanges NONE = new PopChanges(Collections.emptyNavigableMap(), REMOVAL);
+    static final PopChanges NONE = new PopChanges(Collections.emptyNavigableMap(), PopChanges::remove);
 
     /** @param edit of a command that has succeeded */
     static PopChanges of(CollectionPorts ports, Command command, Edit edit, long nowMillis) {
@@ -32,7 +31,7 @@ record PopChanges(SequencedMap<Key, Row> records, Consumer<RowEdit> change) {
         if (rows.isEmpty()) {
             return NONE;
         } else if (PendingPop.areDeletedBy(command, edit)) {
-            return new PopChanges(withLeaf(ports, rows, _ -> true), REMOVAL);
+            return new PopChanges(withLeaf(ports, rows, _ -> true), PopChanges::remove);
         } else if (edit.expiry().isEmpty() || PendingPop.isEndedBy(command)) {
             return NONE;
         }
@@ -51,6 +50,10 @@ record PopChanges(SequencedMap<Key, Row> records, Consumer<RowEdit> change) {
             }
         }
         return found;
+    }
+
+    private static void remove(RowEdit row) {
+        row.remove(_ -> true);
     }
 
     boolean areNone() {

@@ -64,10 +64,10 @@ public final class StoredKey implements KeyState, AutoCloseable {
     }
 
     DotSet clock() {
- return clock;
-}
+        return clock;
+    }
 
-boolean isRead() {
+    boolean isRead() {
         return stored != null;
     }
 

@@ -96,7 +96,8 @@ public final class BatchCalls {
             }
             case BatchCall.ListHeld it -> {
                 for (HeldBatch each : held.takeInTheWay(programs -> new Withdrawal(ports, programs))) {
-                    Objects.requireNonNull(each.withdrawal).begin(each.batch.id().origin());
+                    Objects.requireNonNull(each.withdrawal)
+                            .begin(each.batch.id().origin());
                 }
                 yield it.answeredBy(done(held.report(_ -> true, false)));
             }
@@ -271,8 +272,9 @@ public final class BatchCalls {
                 accepted,
                 voting,
                 held.report(
-                        each -> !each.gone.isDone() && !Collections.disjoint(
-                                call.partitions(), each.batch.header().partitions()),
+                        each -> !each.gone.isDone()
+                                && !Collections.disjoint(
+                                        call.partitions(), each.batch.header().partitions()),
                         true)));
     }
 

@@ -152,7 +152,8 @@ public final class HeldBatches {
 
     /** Leaves tentative batches to the caller. */
     synchronized void drop(BatchCall.Drop call) {
-        which(held -> !held.isTentative() && call.outdated().contains(held.batch.id())).forEach(this::outdate);
+        which(held -> !held.isTentative() && call.outdated().contains(held.batch.id()))
+                .forEach(this::outdate);
         for (HeldBatch held : which(each -> each.isOutdated() && call.caughtUp().contains(each.batch.id()))) {
             held.visible.complete(true);
             remove(held);
@@ -341,7 +342,8 @@ public final class HeldBatches {
                 && held.withdrawal == null
                 && clock.monotonicNanos() - held.takenNanos > IN_THE_WAY_NANOS
                 && Iterables.any(Objects.requireNonNull(held.own).programs(), StagedProgram::isInTheWay));
-        found.forEach(held -> held.withdrawal = withdrawalOf.apply(Objects.requireNonNull(held.own).programs()));
+        found.forEach(held -> held.withdrawal =
+                withdrawalOf.apply(Objects.requireNonNull(held.own).programs()));
         return found;
     }
 

@@ -44,9 +44,9 @@ public final class HomeBatches {
     private static final long TERM_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /** A larger program has a batch of its own. */
-private static final long SHARING_BYTES = 1 << 20;
+    private static final long SHARING_BYTES = 1 << 20;
 
-private final BatchPorts ports;
+    private final BatchPorts ports;
     private final BatchOutbox outbox;
     private final AtomicLong numbers = new AtomicLong();
     /** The tickets that have a receipt in a tentative batch. */
@@ -161,11 +161,12 @@ private final BatchPorts ports;
     /** The batch that the commands of a running task join. Partitions share it if they have the same replicas. */
     public TentativeBatch batchFor(StorageState.Found found) {
         return batchFor(found.shard(), found.state().peersOf(found.replica().partition()));
-}
+    }
 
-/** @param peers null for a batch that nothing else joins */
-private TentativeBatch batchFor(Shard shard, @Nullable List<Integer> peers) {
-for (Task task : shard.closingTasks()) { if (peers != null && task instanceof TentativeBatch batch && batch.takes(peers)) {
+    /** @param peers null for a batch that nothing else joins */
+    private TentativeBatch batchFor(Shard shard, @Nullable List<Integer> peers) {
+        for (Task task : shard.closingTasks()) {
+            if (peers != null && task instanceof TentativeBatch batch && batch.takes(peers)) {
                 return batch;
             }
         }
@@ -210,8 +211,9 @@ for (Task task : shard.closingTasks()) { if (peers != null && task instanceof Te
             return CompletableFuture.completedFuture(Outcome.done(false));
         }
         List<Integer> peers = state.peersOf(used.getFirst().partition());
-boolean mayShare = program.heldBytes() < SHARING_BYTES && Iterables.all(used, replica -> peers.equals(state.peersOf(replica.partition())));
-TentativeBatch batch = batchFor(shard, mayShare ? peers : null);
+        boolean mayShare = program.heldBytes() < SHARING_BYTES
+                && Iterables.all(used, replica -> peers.equals(state.peersOf(replica.partition())));
+        TentativeBatch batch = batchFor(shard, mayShare ? peers : null);
         used.forEach(batch::uses);
         return batch.join(program, call.receipts(), call.deadlineNanos());
     }

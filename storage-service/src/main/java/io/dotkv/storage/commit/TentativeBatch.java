@@ -1,12 +1,9 @@
 package io.dotkv.storage.commit;
 
-import java.util.function.Predicate;
-import io.dotkv.storage.api.engine.DamagedDataException;
-import io.dotkv.kernel.Key;
-import io.dotkv.storage.replica.store.NotServedException;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Iterables;
 import io.dotkv.kernel.Delta;
+import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.CallReceipt;
 import io.dotkv.storage.api.CommandBatch;
@@ -14,8 +11,10 @@ import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PackedWrites;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Term;
+import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.program.StagedProgram;
 import io.dotkv.storage.replica.Replica;
+import io.dotkv.storage.replica.store.NotServedException;
 import io.dotkv.storage.shard.Shard;
 import io.dotkv.storage.shard.Task;
 import java.util.ArrayList;
@@ -24,12 +23,13 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A batch at its home, whose rows are changed undoably. Commands and programs join it during one round of a shard. As the last task of
- * that round it seals itself, and stores its record. Its rows stay in memory until the commit, unless another write
- * takes them to the engine together with their rollback log.
+ * A batch at its home, whose rows are changed undoably. Commands and programs join it during one round of a shard. As
+ * the last task of that round it seals itself, and stores its record. Its rows stay in memory until the commit, unless
+ * another write takes them to the engine together with their rollback log.
  *
  * <p>On the thread of the round until it is sealed, and then on any.
  */
@@ -38,9 +38,9 @@ public final class TentativeBatch implements Task {
     private static final long FULL_BYTES = 1 << 20;
 
     private final HomeBatches home;
-    
-/** The first has the writes of the commands. */
-private final List<StagedProgram> programs = new ArrayList<>(List.of(StagedProgram.ofBatch()));
+
+    /** The first has the writes of the commands. */
+    private final List<StagedProgram> programs = new ArrayList<>(List.of(StagedProgram.ofBatch()));
 
     private final Shard shard;
     private final @Nullable List<Integer> peers;
@@ -57,20 +57,28 @@ private final List<StagedProgram> programs = new ArrayList<>(List.of(StagedProgr
 
     private record NamedWrite(Replica replica, Delta delta, String requestId, Runnable onKept) {}
 
-    private record Caller(List<CallReceipt> receipts, long deadlineNanos, boolean isProgram, CompletableFuture<Outcome<Boolean>> isCommitted) {}
+    private record Caller(
+            List<CallReceipt> receipts,
+            long deadlineNanos,
+            boolean isProgram,
+            CompletableFuture<Outcome<Boolean>> isCommitted) {}
 
     /** @param peers the other replicas of the partitions whose calls may join; null if none may */
     TentativeBatch(HomeBatches home, Shard shard, @Nullable List<Integer> peers) {
         this.home = home;
-        
+
         this.shard = shard;
         this.peers = peers;
     }
 
     /** The writer of the batch's commands. */
-public StagedProgram program() { return programs.getFirst(); }
+    public StagedProgram program() {
+        return programs.getFirst();
+    }
 
-List<StagedProgram> programs() { return programs; }
+    List<StagedProgram> programs() {
+        return programs;
+    }
 
     boolean takes(List<Integer> otherPeers) {
         return otherPeers.equals(peers) && !isSpoiled && program().heldBytes() + joinedBytes < FULL_BYTES;
@@ -95,8 +103,6 @@ List<StagedProgram> programs() { return programs; }
         }
     }
 
-    
-
     public boolean hasAttemptOf(String requestId) {
         return Iterables.any(named, write -> write.requestId.equals(requestId));
     }
@@ -113,18 +119,18 @@ List<StagedProgram> programs() { return programs; }
 
     /** Adds a call. The stage completes with true when the batch is committed, and with false when it is void. */
     public CompletableFuture<Outcome<Boolean>> join(List<CallReceipt> more, long deadlineNanos) {
-return join(more, deadlineNanos, false);
-}
+        return join(more, deadlineNanos, false);
+    }
 
-/** The same for the commit of a program. */
-CompletableFuture<Outcome<Boolean>> join(StagedProgram program, List<CallReceipt> more, long deadlineNanos) {
-programs.add(program);
-writes.addAll(program.writes().all());
-joinedBytes += program.heldBytes();
-return join(more, deadlineNanos, true);
-}
+    /** The same for the commit of a program. */
+    CompletableFuture<Outcome<Boolean>> join(StagedProgram program, List<CallReceipt> more, long deadlineNanos) {
+        programs.add(program);
+        writes.addAll(program.writes().all());
+        joinedBytes += program.heldBytes();
+        return join(more, deadlineNanos, true);
+    }
 
-private CompletableFuture<Outcome<Boolean>> join(List<CallReceipt> more, long deadlineNanos, boolean isProgram) {
+    private CompletableFuture<Outcome<Boolean>> join(List<CallReceipt> more, long deadlineNanos, boolean isProgram) {
         for (CallReceipt receipt : more) {
             receipts.add(receipt);
             joinedBytes += receipt.replies().length();
@@ -142,9 +148,9 @@ private CompletableFuture<Outcome<Boolean>> join(List<CallReceipt> more, long de
     @Override
     public @Nullable Replica stage() {
         BatchPorts ports = home.ports();
- for (StagedProgram program : programs) {
-program.replicas().forEach((replica, itsShard) -> sealKeys(program, replica, itsShard));
-}
+        for (StagedProgram program : programs) {
+            program.replicas().forEach((replica, itsShard) -> sealKeys(program, replica, itsShard));
+        }
         if (!isSpoiled && !callers.isEmpty()) {
             CommandBatch batch = new CommandBatch(
                     home.nextId(),
@@ -226,25 +232,25 @@ program.replicas().forEach((replica, itsShard) -> sealKeys(program, replica, its
             write.onKept.run();
         }
         for (StagedProgram program : programs) {
-program.replicas().forEach((replica, itsShard) -> {
-            var _ = replica.rollbackLog().end(program);
-            itsShard.alsoChanged(replica);
-        });
-}
+            program.replicas().forEach((replica, itsShard) -> {
+                var _ = replica.rollbackLog().end(program);
+                itsShard.alsoChanged(replica);
+            });
+        }
     }
 
     void undo() {
         programs.forEach(home.ports().programs()::undoSealed);
-end(false, _ -> true);
+        end(false, _ -> true);
     }
 
     private void end(boolean isCommitted, Predicate<Caller> isDue) {
-for (Caller caller : callers) {
-if (isDue.test(caller)) {
-caller.receipts.forEach(receipt -> home.decided(receipt.ticket()));
-caller.isCommitted.complete(Outcome.done(isCommitted));
-}
-}
+        for (Caller caller : callers) {
+            if (isDue.test(caller)) {
+                caller.receipts.forEach(receipt -> home.decided(receipt.ticket()));
+                caller.isCommitted.complete(Outcome.done(isCommitted));
+            }
+        }
     }
 
     void endOverdue(long nowNanos) {

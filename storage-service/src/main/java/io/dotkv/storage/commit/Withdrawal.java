@@ -1,7 +1,5 @@
 package io.dotkv.storage.commit;
 
-import io.dotkv.storage.shard.Shard;
-import java.util.ArrayList;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
@@ -10,7 +8,8 @@ import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.program.StagedProgram;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.store.DamagedRowException;
-import java.util.LinkedHashMap;
+import io.dotkv.storage.shard.Shard;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -29,7 +28,7 @@ final class Withdrawal {
 
     private record Blanks(Replica replica, Shard shard, List<Delta> deltas) {}
 
-Withdrawal(BatchPorts ports, List<StagedProgram> programs) {
+    Withdrawal(BatchPorts ports, List<StagedProgram> programs) {
         this.ports = ports;
         this.programs = programs;
     }
@@ -45,13 +44,13 @@ Withdrawal(BatchPorts ports, List<StagedProgram> programs) {
     }
 
     private void withdraw(StagedProgram program, Actor own) {
- program.replicas().forEach((replica, shard) -> {
- blanks.add(new Blanks(replica, shard, replica.rollback().withdraw(program, own)));
- shard.alsoChanged(replica);
- });
- }
+        program.replicas().forEach((replica, shard) -> {
+            blanks.add(new Blanks(replica, shard, replica.rollback().withdraw(program, own)));
+            shard.alsoChanged(replica);
+        });
+    }
 
- /** The events must not come back in the same write of the engine that removes them. */
+    /** The events must not come back in the same write of the engine that removes them. */
     void then(Runnable next) {
         var _ = ended.thenRun(next);
     }
@@ -64,15 +63,17 @@ Withdrawal(BatchPorts ports, List<StagedProgram> programs) {
     /** Stages the events that the clock still lacks, without an effect. */
     void closeGap() {
         for (Blanks some : blanks) {
-Replica replica = some.replica;
-for (Delta blank : some.deltas) {
-                List<Dot> lacking = blank.events().stream().filter(event -> !replica.has(event)).toList();
+            Replica replica = some.replica;
+            for (Delta blank : some.deltas) {
+                List<Dot> lacking = blank.events().stream()
+                        .filter(event -> !replica.has(event))
+                        .toList();
                 if (!lacking.isEmpty() && !replica.isAbandoned()) {
                     apply(replica, new Delta(blank.key(), List.of(), DotSet.of(lacking), lacking));
                     some.shard.alsoChanged(replica);
-}
-}
-}
+                }
+            }
+        }
     }
 
     private void apply(Replica replica, Delta blank) {

@@ -1,13 +1,12 @@
 package io.dotkv.storage.program;
 
-import io.dotkv.storage.collection.OpenKeys;
-import java.util.HashMap;
 import com.google.common.collect.Iterables;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.PackedWrites;
 import io.dotkv.storage.api.ProgramId;
+import io.dotkv.storage.collection.OpenKeys;
 import io.dotkv.storage.hold.Blocker;
 import io.dotkv.storage.hold.Holders;
 import io.dotkv.storage.hold.Holds;
@@ -15,6 +14,7 @@ import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.write.RollbackLog;
 import io.dotkv.storage.shard.Shard;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -40,7 +40,7 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
     private final Set<Key> keys = new LinkedHashSet<>();
     private final LinkedHashMap<Replica, Shard> replicas = new LinkedHashMap<>();
     private final Map<Replica, OpenKeys> openKeys = new HashMap<>();
-private final List<Runnable> waiting = new ArrayList<>(0);
+    private final List<Runnable> waiting = new ArrayList<>(0);
     private volatile State state = State.OPEN;
     private volatile boolean isShown;
     private volatile boolean isSealed;
@@ -49,8 +49,8 @@ private final List<Runnable> waiting = new ArrayList<>(0);
     private long heldBytes;
     private int idleTicks;
 
- /** How many of the writes are seals of open keys, which the coordinator does not know. */
- private int seals;
+    /** How many of the writes are seals of open keys, which the coordinator does not know. */
+    private int seals;
 
     private @Nullable Long withoutTermSinceNanos;
     private ProgramRecords.@Nullable Stored record;
@@ -151,19 +151,22 @@ private final List<Runnable> waiting = new ArrayList<>(0);
     }
 
     public synchronized OpenKeys openKeysAt(Replica replica) {
- return openKeys.computeIfAbsent(replica, _ -> new OpenKeys());
- }
+        return openKeys.computeIfAbsent(replica, _ -> new OpenKeys());
+    }
 
- synchronized void sealedKey() {
- seals++;
- }
+    synchronized void sealedKey() {
+        seals++;
+    }
 
- /** Whether the coordinator lacks the deltas of some changes. On the threads of all its shards. */
- synchronized boolean hasFolded() {
- return seals > 0 || Iterables.any(replicas.sequencedKeySet(), replica -> !openKeysAt(replica).keys().isEmpty());
- }
+    /** Whether the coordinator lacks the deltas of some changes. On the threads of all its shards. */
+    synchronized boolean hasFolded() {
+        return seals > 0
+                || Iterables.any(
+                        replicas.sequencedKeySet(),
+                        replica -> !openKeysAt(replica).keys().isEmpty());
+    }
 
- synchronized void uses(Replica replica, Shard shard) {
+    synchronized void uses(Replica replica, Shard shard) {
         replicas.put(replica, shard);
     }
 

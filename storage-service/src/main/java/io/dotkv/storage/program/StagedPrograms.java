@@ -138,7 +138,8 @@ public final class StagedPrograms implements Holders.Programs {
     /** The programs that have written at a replica, and still take writes. */
     public List<StagedProgram> openAt(Replica replica) {
         return listed().stream()
-                .filter(program -> program.state() == State.OPEN && program.replicas().containsKey(replica))
+                .filter(program ->
+                        program.state() == State.OPEN && program.replicas().containsKey(replica))
                 .toList();
     }
 
@@ -314,10 +315,10 @@ public final class StagedPrograms implements Holders.Programs {
      */
     public boolean stageCommit(StagedProgram program, HomeCall.Commit commit) {
         if (program.hasFolded()) {
- // Only a batch brings folded changes to the other replicas.
- undo(program);
- }
- if (!seal(program, commit.program(), commit.writes())) {
+            // Only a batch brings folded changes to the other replicas.
+            undo(program);
+        }
+        if (!seal(program, commit.program(), commit.writes())) {
             return false;
         }
         program.shown();

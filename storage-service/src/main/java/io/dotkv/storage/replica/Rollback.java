@@ -119,7 +119,8 @@ public final class Rollback {
     public List<Delta> withdraw(RollbackLog.Writer program, Actor own) {
         RollbackLog log = rows.staging().rollbackLog();
         List<Delta> blanks = log.blanksOf(program);
-        DotSet events = DotSet.of(blanks.stream().flatMap(blank -> blank.events().stream()).toList());
+        DotSet events = DotSet.of(
+                blanks.stream().flatMap(blank -> blank.events().stream()).toList());
         DotSet baseBefore = rows.clock().base();
         rows.forget(own, events);
         restoreBesideGap(new RollbackLog.Leftover(log.end(program), events), baseBefore);

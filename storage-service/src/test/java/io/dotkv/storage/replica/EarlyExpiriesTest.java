@@ -257,7 +257,9 @@ class EarlyExpiriesTest {
 
     /** Each change reaches all replicas. Returns the last execution. */
     private Execution run(Host host, String lines) {
-        List<Execution> all = List.of(lines.replace("MANY", MANY).replace("PAIRS", PAIRS).split("; ", -1)).stream()
+        List<Execution> all = List.of(
+                        lines.replace("MANY", MANY).replace("PAIRS", PAIRS).split("; ", -1))
+                .stream()
                 .map(line -> replicas.runUnheard(host, CommandedReplicas.commandOf(line), new CommandId(++ids, 0)))
                 .toList();
         all.stream()

@@ -1,32 +1,34 @@
 package io.dotkv.storage.replica;
 
-import io.dotkv.kernel.HybridClock;
-import static org.assertj.core.api.Assertions.assertThatCode;
-import java.util.Arrays;
-import io.dotkv.storage.api.Execution;
-import io.dotkv.kernel.HybridTime;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.regex.Pattern;
-import com.google.common.collect.Lists;
-import io.dotkv.kernel.Key;
-import java.util.Map;
-import io.dotkv.commands.CommandId;
-import io.dotkv.storage.api.Requests;
-import io.dotkv.commands.verbs.Verbs;
-import io.dotkv.storage.collection.CommandRunner;
-import java.util.List;
-import io.dotkv.storage.collection.OpenKeys;
-import org.junit.jupiter.params.provider.ValueSource;
-import io.dotkv.commands.Reply;
-import io.dotkv.commands.Command;
-import org.junit.jupiter.api.Test;
-import org.jspecify.annotations.Nullable;
-import java.util.stream.Stream;
-import io.dotkv.kernel.Bytes;
-import java.util.ArrayList;
-import io.dotkv.kernel.Delta;
-import java.util.SplittableRandom;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Lists;
+import io.dotkv.commands.Command;
+import io.dotkv.commands.CommandId;
+import io.dotkv.commands.Reply;
+import io.dotkv.commands.verbs.Verbs;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Delta;
+import io.dotkv.kernel.HybridClock;
+import io.dotkv.kernel.Key;
+import io.dotkv.storage.api.Execution;
+import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.collection.CommandRunner;
+import io.dotkv.storage.collection.OpenKeys;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 /**
  * Commands on a key that is sealed at random points give the replies and merges of commands that are staged one by one.
  * A second replica writes concurrently.
@@ -92,10 +94,10 @@ class OpenKeysTest {
     private static final class Run {
         final Peer home = new Peer(1);
         final Peer other = new Peer(2);
-        final Map<Peer, List<Delta>> sent = Map.of(home, new ArrayList<>(), other, new ArrayList<>());
+        final ListMultimap<Peer, Delta> sent = ArrayListMultimap.create();
         final List<String> replies = new ArrayList<>();
         final HybridClock clock = new HybridClock(0);
-final SplittableRandom random;
+        final SplittableRandom random;
         final List<String> forms;
         final int numbers;
         final boolean folds;
@@ -135,12 +137,13 @@ final SplittableRandom random;
         private void deliver(Peer from, Peer to) {
             if (random.nextBoolean()) {
                 for (Delta delta : sent.get(from)) {
- assertThatCode(() -> to.replica.replicatedWrites().applyCommitted(delta, "")).doesNotThrowAnyException();
-}
+                    assertThatCode(() -> to.replica.replicatedWrites().applyCommitted(delta, ""))
+                            .doesNotThrowAnyException();
+                }
                 sent.get(from).clear();
                 to.write();
- // The cancels of a sweep are in no command's delta.
- to.pull(from);
+                // The cancels of a sweep are in no command's delta.
+                to.pull(from);
                 run(to, forms.getFirst(), null);
             }
         }

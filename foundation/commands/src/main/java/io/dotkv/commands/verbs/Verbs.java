@@ -145,9 +145,15 @@ public final class Verbs {
     public static final Verb ZREVRANK = named("zrevrank");
 
     /** The features of the verbs that the last release lacks, by name. */
-    private static final Map<String, Feature> NEW_VERBS =
-            Map.of(".listed", Feature.BATCHES,
-            ".poptake", Feature.BATCHES, ".popdone", Feature.BATCHES, ".popundo", Feature.BATCHES);
+    private static final Map<String, Feature> NEW_VERBS = Map.of(
+            ".listed",
+            Feature.BATCHES,
+            ".poptake",
+            Feature.BATCHES,
+            ".popdone",
+            Feature.BATCHES,
+            ".popundo",
+            Feature.BATCHES);
 
     private Verbs() {}
 

@@ -64,7 +64,8 @@ final class AvailableDatabase implements Database {
 
     @Override
     public boolean batches(Requester caller, Scope scope) {
-        if ((scope.form() != Scope.Form.SCRIPT && scope.form() != Scope.Form.PLAIN_TRANSACTION) || scope.keys().isEmpty()
+        if ((scope.form() != Scope.Form.SCRIPT && scope.form() != Scope.Form.PLAIN_TRANSACTION)
+                || scope.keys().isEmpty()
                 || !scope.writes()
                 || scope.instantMillis() != 0
                 || scope.keys().size() > MAX_BATCHED_KEYS

@@ -111,7 +111,9 @@ record CommandSender(
                 staged,
                 false,
                 false,
-                databases.deadlineNanos(), epochs, caller.needsDeltas());
+                databases.deadlineNanos(),
+                epochs,
+                caller.needsDeltas());
     }
 
     /**

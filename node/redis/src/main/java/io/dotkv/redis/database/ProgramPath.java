@@ -40,7 +40,8 @@ record ProgramPath(Scope scope, Reach reach) {
      * risked a deadlock.
      */
     boolean takesCommonLatch(DeadlockHistory deadlocks, long nowNanos) {
-        return scope.form() != Scope.Form.COMMAND && scope.form() != Scope.Form.PLAIN_TRANSACTION
+        return scope.form() != Scope.Form.COMMAND
+                && scope.form() != Scope.Form.PLAIN_TRANSACTION
                 && scope.writes()
                 && (scope.keys().isEmpty()
                         || (!scope.script().isEmpty() && deadlocks.contains(scope.script(), nowNanos)));

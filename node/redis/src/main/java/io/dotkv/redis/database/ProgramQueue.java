@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Collects the scripts and transactions that would wait for the latches of a running {@link SharedRun}, so that they form the next
- * one. The queue isolates nothing: only latches do. Any thread.
+ * Collects the scripts and transactions that would wait for the latches of a running {@link SharedRun}, so that they
+ * form the next one. The queue isolates nothing: only latches do. Any thread.
  */
 final class ProgramQueue {
     /** After this time a program stops waiting here, and waits for its latches, which has a deadline. */

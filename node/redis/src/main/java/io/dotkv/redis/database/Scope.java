@@ -23,9 +23,9 @@ import java.util.TreeMap;
 public record Scope(
         List<Bytes> keys, boolean isSeparable, boolean writes, long instantMillis, Form form, Bytes script) {
     public enum Form {
- COMMAND,
- /** A transaction of commands on single keys. It names all its keys, and has no effect beyond them. */
- PLAIN_TRANSACTION,
+        COMMAND,
+        /** A transaction of commands on single keys. It names all its keys, and has no effect beyond them. */
+        PLAIN_TRANSACTION,
         TRANSACTION,
         SCRIPT,
         /** A command on two databases. It names keys in their {@linkplain DatabaseKeys stored} form. */
@@ -57,7 +57,13 @@ public record Scope(
     }
 
     public Scope ofTransaction(boolean isPlain) {
-        return new Scope(keys, isSeparable, writes, instantMillis, isPlain ? Form.PLAIN_TRANSACTION : Form.TRANSACTION, Bytes.EMPTY);
+        return new Scope(
+                keys,
+                isSeparable,
+                writes,
+                instantMillis,
+                isPlain ? Form.PLAIN_TRANSACTION : Form.TRANSACTION,
+                Bytes.EMPTY);
     }
 
     /** One key of each group, by the group's name. */

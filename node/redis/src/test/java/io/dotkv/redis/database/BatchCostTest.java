@@ -1,24 +1,26 @@
 package io.dotkv.redis.database;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import java.util.concurrent.CompletionStage;
-import io.dotkv.redis.SimulatedRedis;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.concurrent.CompletableFuture;
-import io.dotkv.redis.session.Handler;
-import org.junit.jupiter.api.AfterEach;
-import io.dotkv.redis.session.CommandSpec;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.dotkv.commands.Argument;
-import io.dotkv.kernel.Bytes;
-import org.junit.jupiter.api.Test;
-import io.dotkv.redis.Request;
-import java.util.stream.Stream;
 import io.dotkv.commands.Reply;
-import java.util.List;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.redis.Request;
 import io.dotkv.redis.SessionClient;
+import io.dotkv.redis.SimulatedRedis;
+import io.dotkv.redis.session.CommandSpec;
+import io.dotkv.redis.session.Handler;
 import io.dotkv.redis.session.KeyPositions;
 import io.dotkv.replication.CountingNodes;
-import static org.assertj.core.api.Assertions.assertThat;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 /** What busy clients of the home cost three nodes. Each test prints its figures. */
 class BatchCostTest {
     private static final int CLIENTS = 50;
@@ -76,8 +78,10 @@ class BatchCostTest {
     void aBusyJobHasFewEvents() {
         Handler.OnKeys job = (session, request, keyspace) -> {
             CompletionStage<Reply> last = CompletableFuture.completedFuture(Reply.OK);
-            for (String call : JOB.replace("#", Argument.shown(request.words().get(1))).split(",", -1)) {
-                Request next = new Request(Stream.of(call.split(" ")).map(Bytes::utf8).toList());
+            for (String call :
+                    JOB.replace("#", Argument.shown(request.words().get(1))).split(",", -1)) {
+                Request next =
+                        new Request(Stream.of(call.split(" ")).map(Bytes::utf8).toList());
                 last = last.thenCompose(reply -> reply instanceof Reply.Failed
                         ? CompletableFuture.completedFuture(reply)
                         : session.call(keyspace, next));
@@ -101,7 +105,9 @@ class BatchCostTest {
             assertThat(clients.stream().map(SessionClient::read)).noneMatch(reply -> reply.startsWith("-"));
         }
         int count = CLIENTS * ROUNDS;
-        Cost cost = new Cost((redis.events() - events) / (double) count, redis.cost().since(before, count).calls());
+        Cost cost = new Cost(
+                (redis.events() - events) / (double) count,
+                redis.cost().since(before, count).calls());
         System.out.println(request + ": " + cost);
         return cost;
     }

@@ -72,7 +72,8 @@ class SharedRunTest {
                 IntStream.range(0, 45).mapToObj(node -> redis.client(node, 0)).toList();
         all.forEach(each -> Stream.of("MULTI", "INCR n", "EXEC", COUNT).forEach(each::send));
 
-        assertThat(all.stream().flatMap(each -> Stream.generate(each::read).limit(4).skip(2)))
+        assertThat(all.stream()
+                        .flatMap(each -> Stream.generate(each::read).limit(4).skip(2)))
                 .map(reply -> reply.replaceAll("\\D", ""))
                 .containsExactlyInAnyOrderElementsOf(upTo(90));
         assertThat(redis.commits()).isBetween(2, 8);
@@ -86,7 +87,9 @@ class SharedRunTest {
         client.send("EVAL get 1 n");
         all.forEach(each -> each.send("EXEC"));
 
-        assertThat(all.stream().map(SessionClient::read)).filteredOn(reply -> reply.contains("1")).hasSize(1);
+        assertThat(all.stream().map(SessionClient::read))
+                .filteredOn(reply -> reply.contains("1"))
+                .hasSize(1);
         all.getFirst().expect("GET n > 2");
     }
 

@@ -68,9 +68,7 @@ public final class CommandCalls {
     /** The storage has got a new assignment. */
     public void assigned(StorageState state, long agreedVersion) {
         epochs.assigned(state);
-        state.held()
-                .forEach(replica ->
-                        replica.assignedIn(agreedVersion));
+        state.held().forEach(replica -> replica.assignedIn(agreedVersion));
     }
 
     public <R> CompletionStage<Outcome<R>> call(StorageState state, HomeCall<R> call) {

@@ -1,6 +1,5 @@
 package io.dotkv.storage.collection.calls;
 
-import io.dotkv.storage.collection.OpenKeys;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Executed;
@@ -20,6 +19,7 @@ import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.cache.Caches;
 import io.dotkv.storage.collection.CommandRunner;
 import io.dotkv.storage.collection.EarlyExpiries;
+import io.dotkv.storage.collection.OpenKeys;
 import io.dotkv.storage.commit.TentativeBatch;
 import io.dotkv.storage.hold.Blocker;
 import io.dotkv.storage.hold.Holders;
@@ -301,7 +301,7 @@ final class CommandSteps {
                         : null);
         Command prepared = replica.holds().claims().prepare(command);
         Execution execution = runOnOpenKey(found, prepared, attempt);
-execution = execution.replying(replica.holds().claims().corrected(command, execution.reply()));
+        execution = execution.replying(replica.holds().claims().corrected(command, execution.reply()));
         if (!request.mode().epoch().isNone()) {
             // A deferred write is not listed, because the latch of its program hides it.
             Dot seen =
@@ -386,7 +386,12 @@ execution = execution.replying(replica.holds().claims().corrected(command, execu
         }
     }
 
-    private Execution runUndoably(StorageState.Found found, Command command, CommandRunner.Attempt attempt, StagedProgram program, OpenKeys keys) {
+    private Execution runUndoably(
+            StorageState.Found found,
+            Command command,
+            CommandRunner.Attempt attempt,
+            StagedProgram program,
+            OpenKeys keys) {
         if (command.writes() && !shared.programs().hasRoomFor(program)) {
             throw new NotServedException(Refusal.Reason.OVERLOADED, "scripts and transactions hold too much memory");
         }
@@ -416,7 +421,8 @@ execution = execution.replying(replica.holds().claims().corrected(command, execu
     }
 
     /** Runs a command. If its database has a memory limit, and so is a cache that evicts keys, that limit applies. */
-    private Execution runInCache(CommandRunner runner, Command command, CommandRunner.Attempt attempt, @Nullable OpenKeys keys) {
+    private Execution runInCache(
+            CommandRunner runner, Command command, CommandRunner.Attempt attempt, @Nullable OpenKeys keys) {
         try {
             Execution execution = runner.run(command, attempt, keys);
             shared.caches().ran(command, attempt.id(), execution);

@@ -170,7 +170,10 @@ public final class BatchCallCodec {
     }
 
     private static BatchCall.Ack decode(ReplicatedBatch ack) throws MalformedException {
-        return new BatchCall.Ack(ack.getFence(), AlgebraCodec.decodeAll(ack.getAppliedList(), BatchCodec::decode), StorageRequestCodec.partitions(ack.getCatchingUpList()));
+        return new BatchCall.Ack(
+                ack.getFence(),
+                AlgebraCodec.decodeAll(ack.getAppliedList(), BatchCodec::decode),
+                StorageRequestCodec.partitions(ack.getCatchingUpList()));
     }
 
     private static TakenBatches encode(BatchCall.Work work) {

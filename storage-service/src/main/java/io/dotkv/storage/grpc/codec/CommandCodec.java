@@ -57,7 +57,9 @@ public final class CommandCodec {
                 .setTimeoutMicros(TimeLimits.microsLeft(request.deadlineNanos(), nowNanos));
         EpochCodec.encode(request.mode().epoch(), message::setEpoch);
         if (request.mode().has(Option.BATCHED)) {
-            message.setBatched(true).setWithoutWriteIds(request.mode().retries() == Retries.NONE).setFolds(request.mode().has(Option.FOLDS));
+            message.setBatched(true)
+                    .setWithoutWriteIds(request.mode().retries() == Retries.NONE)
+                    .setFolds(request.mode().has(Option.FOLDS));
         }
         if (request.ticket() != null) {
             message.setTicket(BatchCodec.encode(request.ticket()));
@@ -88,7 +90,8 @@ public final class CommandCodec {
                         request.getMayBeRetry() ? Retries.THIS_ONE : later,
                         request.getDeferred() && request.getUndoable() ? Durability.UNDOABLE : Durability.AT_ONCE)
                 .withIf(request.getAcceptsLag(), Option.ACCEPTS_LAG)
-                .withIf(request.getBatched(), Option.BATCHED).withIf(request.getFolds() && request.getBatched(), Option.FOLDS)
+                .withIf(request.getBatched(), Option.BATCHED)
+                .withIf(request.getFolds() && request.getBatched(), Option.FOLDS)
                 .withIf(request.getLocal(), Option.LOCAL)
                 .withIf(request.getHasAsked(), Option.HAS_ASKED)
                 .withIf(request.getDoubtsDeadlines(), Option.MAY_LACK_EXPIRY);
@@ -171,8 +174,8 @@ public final class CommandCodec {
                         .setUnchanged(execution.effect() == Executed.Effect.NONE)
                         .setDeleted(execution.effect() == Executed.Effect.DELETED);
             } else if (execution.isFolded()) {
- encoded.setFolded(true).setDeleted(execution.effect() == Executed.Effect.DELETED);
-}
+                encoded.setFolded(true).setDeleted(execution.effect() == Executed.Effect.DELETED);
+            }
         }
         return message.build();
     }
@@ -196,8 +199,9 @@ public final class CommandCodec {
                 ? null
                 : decodeDot(AlgebraCodec.decode(execution.getUnconfirmed()));
         if (execution.getFolded()) {
- return Execution.folded(reply, execution.getDeleted() ? Executed.Effect.DELETED : Executed.Effect.CHANGED).after(unconfirmed);
-} else if (!execution.hasDelta()) {
+            return Execution.folded(reply, execution.getDeleted() ? Executed.Effect.DELETED : Executed.Effect.CHANGED)
+                    .after(unconfirmed);
+        } else if (!execution.hasDelta()) {
             return Execution.unchanged(reply).durable(execution.getFence()).after(unconfirmed);
         }
         Delta delta = PayloadArguments.restore(

@@ -90,7 +90,8 @@ public final class BackupRows {
     private static Row withoutEndMarks(Row row) {
         return EndMarks.in(row, 0).areNone()
                 ? row
-                : new Row(row.leaves().stream().filter(leaf -> !Marks.isEnd(leaf)).toList(), row.context());
+                : new Row(
+                        row.leaves().stream().filter(leaf -> !Marks.isEnd(leaf)).toList(), row.context());
     }
 
     /** The headers and pages that it leaves out become marks, whose dots tell an incremental backup of a change. */

@@ -176,7 +176,8 @@ public final class RollbackLog {
                     .flatMap(entry -> entry.events.stream())
                     .toList()));
             for (Entry entry : program.entries.sequencedValues()) {
-                entry.before = new Row(entry.before.leaves(), entry.before.context().union(others));
+                entry.before =
+                        new Row(entry.before.leaves(), entry.before.context().union(others));
                 entry.isChanged = true;
             }
         }
