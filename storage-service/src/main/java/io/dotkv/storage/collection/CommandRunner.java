@@ -204,8 +204,7 @@ public final class CommandRunner {
         }
     }
 
-    private boolean mayFold(Command command, Attempt attempt) {
-        return attempt.mode.has(Requests.Execute.Option.FOLDS)
+    private boolean mayFold(Command command, Attempt attempt, OpenKeys keys) { return attempt.mode.has(Requests.Execute.Option.FOLDS) && keys.hasRoom()
                 && attempt.mode.retries() == Requests.Execute.Retries.NONE
                 && attempt.mayAdd
                 && PendingPop.rowOf(command) == null
@@ -218,7 +217,7 @@ public final class CommandRunner {
         Key key = command.key();
         requireUnknown(requestIdOf(command, attempt), key, attempt);
         OpenKey open = keys == null ? null : keys.get(key);
-        if (open != null && !mayFold(command, attempt)) {
+        if (keys != null && open != null && !mayFold(command, attempt, keys)) {
             throw new OpenKeys.MustSealException();
         }
         Edit edit = new Edit();
@@ -241,7 +240,7 @@ public final class CommandRunner {
                                 maxValueBytes,
                                 Slot.writerOf(attempt.own)));
                 boolean changes = !(reply instanceof Reply.Failed) && !edit.isEmpty();
-                OpenKey folded = changes && keys != null && mayFold(command, attempt)
+                OpenKey folded = changes && keys != null && mayFold(command, attempt, keys)
                         ? keys.fold(key, state, edit, attempt)
                         : null;
                 if (folded != null) {

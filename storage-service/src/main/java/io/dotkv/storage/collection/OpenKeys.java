@@ -1,5 +1,6 @@
 package io.dotkv.storage.collection;
 
+import java.util.function.BooleanSupplier;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.verbs.Verbs;
@@ -27,14 +28,25 @@ public final class OpenKeys {
 
     private final LinkedHashMap<Key, OpenKey> open = new LinkedHashMap<>();
 
-    /** A command needs the rows of its key. It has changed nothing, and has to run again after the seal. */
+    private final BooleanSupplier hasRoom;
+
+ /** A command needs the rows of its key. It has changed nothing, and has to run again after the seal. */
     public static final class MustSealException extends RuntimeException {
         MustSealException() {
             super(null, null, false, false);
         }
     }
 
-    /** The keys that have to be sealed. */
+    /** @param hasRoom tells whether keys may open and grow */
+ public OpenKeys(BooleanSupplier hasRoom) {
+ this.hasRoom = hasRoom;
+ }
+
+ boolean hasRoom() {
+ return hasRoom.getAsBoolean();
+ }
+
+ /** The keys that have to be sealed. */
     public List<Key> keys() {
         return List.copyOf(open.sequencedKeySet());
     }

@@ -1,5 +1,7 @@
 package io.dotkv.storage.program;
 
+import io.dotkv.kernel.types.Cancels;
+import java.util.stream.Stream;
 import com.google.common.collect.Iterables;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Key;
@@ -35,7 +37,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Any thread.
  */
 public final class StagedProgram implements RollbackLog.Writer, Holders.Program {
-    private final long holder;
+    /**
+ * A larger program folds nothing. Its coordinator does not know the size of folded writes, and has to commit before
+ * the program is too large.
+ */
+ private static final long FOLDING_BYTES = 2 << 20;
+
+ private final long holder;
     private final List<PackedWrites.Write> writes = new ArrayList<>();
     private final Set<Key> keys = new LinkedHashSet<>();
     private final LinkedHashMap<Replica, Shard> replicas = new LinkedHashMap<>();
@@ -132,7 +140,14 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
         return isWithdrawn;
     }
 
-    /** Whether a get or put has waited for the program. */
+    @Override
+ public synchronized boolean addsTo(Key key) {
+ return writes.stream().map(PackedWrites.Write::delta).filter(delta -> delta.key().equals(key))
+ .flatMap(delta -> Stream.concat(Stream.of(delta), delta.parts().stream()))
+ .anyMatch(delta -> Iterables.any(delta.leaves(), Cancels::isShare));
+ }
+
+ /** Whether a get or put has waited for the program. */
     public boolean isInTheWay() {
         return isInTheWay;
     }
@@ -151,7 +166,7 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
     }
 
     public synchronized OpenKeys openKeysAt(Replica replica) {
-        return openKeys.computeIfAbsent(replica, _ -> new OpenKeys());
+        return openKeys.computeIfAbsent(replica, _ -> new OpenKeys(() -> heldBytes() < FOLDING_BYTES));
     }
 
     synchronized void sealedKey() {

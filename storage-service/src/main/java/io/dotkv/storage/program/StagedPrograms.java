@@ -114,7 +114,7 @@ public final class StagedPrograms implements Holders.Programs {
             record.program()
                     .writes()
                     .all()
-                    .forEach(write -> note(program, write.delta().key(), write.delta(), 0));
+                    .forEach(write -> note(program, RollbackLog.ownerOf(write.delta().key()), write.delta(), 0));
             program.storedAs(record);
             program.shown();
             program.move(State.OPEN, afterCommit(record));
@@ -413,7 +413,7 @@ public final class StagedPrograms implements Holders.Programs {
     }
 
     private @Nullable StagedProgram find(ProgramId id) {
-        StagedProgram program = byKey.get(id.key());
+        StagedProgram program = byKey.get(RollbackLog.ownerOf(id.key()));
         return program != null && program.hasId(id)
                 ? program
                 : recovered.stream().filter(each -> each.hasId(id)).findFirst().orElse(null);

@@ -101,7 +101,7 @@ class OpenKeysTest {
         final List<String> forms;
         final int numbers;
         final boolean folds;
-        OpenKeys keys = new OpenKeys();
+        OpenKeys keys = new OpenKeys(() -> true);
         long millis = 1_000;
         long folded;
 
@@ -121,7 +121,7 @@ class OpenKeysTest {
                     atHome(nextLine());
                 }
                 seal();
-                keys = new OpenKeys();
+                keys = new OpenKeys(() -> true);
                 home.write();
                 millis += 10;
                 for (int left = random.nextInt(4); left > 0; left--) {

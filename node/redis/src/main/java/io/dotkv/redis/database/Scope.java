@@ -24,7 +24,10 @@ public record Scope(
         List<Bytes> keys, boolean isSeparable, boolean writes, long instantMillis, Form form, Bytes script) {
     public enum Form {
         COMMAND,
-        /** A transaction of commands on single keys. It names all its keys, and has no effect beyond them. */
+        /**
+ * A transaction of commands on single keys. After {@code WATCH} it counts as a {@code COMMAND}, which shares no
+ * run: if that run were undone, the transaction's own writes would have ended the watch.
+ */
         PLAIN_TRANSACTION,
         TRANSACTION,
         SCRIPT,

@@ -96,7 +96,7 @@ final class TransactionRun {
             return inOrder(commands -> runApart(commands, millis), each -> runApart(each, millis));
         }
         boolean isOneStep = all.stream().allMatch(each -> each.command().onOneKey(each.request()) != null);
-        Scope latched = scope.ofTransaction(isOneStep);
+        Scope latched = isOneStep && !watched.keys().isEmpty() ? scope : scope.ofTransaction(isOneStep);
         if (used.isEmpty() && watched.keys().isEmpty()) {
             return database.run(session.caller(), latched, this::runIsolated);
         }

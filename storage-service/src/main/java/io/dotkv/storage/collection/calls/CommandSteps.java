@@ -376,7 +376,7 @@ final class CommandSteps {
                 if (grown > 0) {
                     shared.programs().holds(owner, command.key(), grown);
                 }
-                return execution.isFolded() && batch == null ? execution.undoable(grown) : execution;
+                return execution;
             } catch (OpenKeys.MustSealException e) {
                 Delta sealed = shared.programs().sealKey(owner, command.key(), replica, found.shard());
                 if (sealed != null && batch != null && owner.equals(program)) {
