@@ -319,7 +319,7 @@ final class CommandCoordination {
         return !beginsNoMore
                 && commands.subList(from, from + Math.max(1, sent)).stream().allMatch(command -> {
                     PartitionId partition = targets.partitionOf(command.key());
-                    if (targets.isFenced(partition, command)) {
+                    if (targets.hasEpochs(partition, command)) {
                         // No reply of a home that was replaced may be given.
                         NodeId home = newest.homeOf(partition);
                         return home != null && !home.equals(silent);
@@ -365,9 +365,9 @@ final class CommandCoordination {
         }
         PartitionId partition = targets.partitionOf(command.key());
         Failure tooFew = targets.tooFew(partition, command);
-        boolean isFenced = tooFew == null && targets.isFenced(partition, command);
-        NodeId home = isFenced ? targets.homeOf(partition) : null;
-        NodeId node = isFenced ? ifFit(home, command) : tooFew == null ? replicaOf(partition, command) : null;
+        boolean hasEpochs = tooFew == null && targets.hasEpochs(partition, command);
+        NodeId home = hasEpochs ? targets.homeOf(partition) : null;
+        NodeId node = hasEpochs ? ifFit(home, command) : tooFew == null ? replicaOf(partition, command) : null;
         if (tooFew != null) {
             trouble = "too few replicas can be reached";
             if (route.doubtful() > 0 || (nowNanos - heldUntilNanos < 0 && targets.awaitsReplicas())) {
@@ -378,7 +378,7 @@ final class CommandCoordination {
             return needsCatchUp(partition, node, command)
                     ? new CommandEffect.CatchUp(node, command.key(), idToAskFor(command))
                     : execute(node, route.knowsExpiry(node) ? 1 : runLength(node), false);
-        } else if (isFenced && home == null) {
+        } else if (hasEpochs && home == null) {
             trouble = "its replicas have not agreed on a home that this node reaches";
             return new CommandEffect.AwaitHome(partition);
         } else if (home != null && route.mayHaveRunBeside(home) && !mayRepeat(command)) {
@@ -428,7 +428,7 @@ final class CommandCoordination {
     }
 
     private @Nullable NodeId replicaOf(PartitionId partition, KeyRequest command) {
-        if (targets.isFenced(partition, command)) {
+        if (targets.hasEpochs(partition, command)) {
             return ifFit(targets.homeOf(partition), command);
         }
         NodeId origin = originOf(command);
@@ -480,7 +480,7 @@ final class CommandCoordination {
 
     private boolean needsCatchUp(PartitionId partition, NodeId node, KeyRequest command) {
         // A home that was fit for the first attempt is fit for its retry, for which a program may be waiting there.
-        boolean wasFit = node.equals(route.doubted()) && targets.isFenced(partition);
+        boolean wasFit = node.equals(route.doubted()) && targets.hasEpochs(partition);
         return !(command instanceof LatchRequest)
                 && ((!wasFit && targets.mayLag(partition, node)) || isRetryAt(node, command))
                 && !mayHaveStaged(command.key(), node);

@@ -62,7 +62,7 @@ interface CommandTargets {
     boolean isSingleNode();
 
     /** Whether the commands of a partition run only at the home of an epoch. */
-    boolean isFenced(PartitionId partition);
+    boolean hasEpochs(PartitionId partition);
 
     /** The home to which fenced commands may be sent now; null if they have to wait for one. */
     @Nullable
@@ -72,12 +72,12 @@ interface CommandTargets {
     HomeEpoch epochOf(PartitionId partition);
 
     /** Whether a request is fenced. One that only ends or continues something goes to the replica at which it began. */
-    default boolean isFenced(PartitionId partition, KeyRequest request) {
-        return !LatchRequest.keepsOrReleases(request) && isFenced(partition);
+    default boolean hasEpochs(PartitionId partition, KeyRequest request) {
+        return !LatchRequest.keepsOrReleases(request) && hasEpochs(partition);
     }
 
     default HomeEpoch epochOf(PartitionId partition, KeyRequest request) {
-        return isFenced(partition, request) ? epochOf(partition) : HomeEpoch.NONE;
+        return hasEpochs(partition, request) ? epochOf(partition) : HomeEpoch.NONE;
     }
 
     /** Whether homes commit their commands in batches. */

@@ -38,7 +38,7 @@ record TopologyTargets(Topology topology, Consistency level, LagCheck lag, Homes
         ReplicaClient home =
                 isSingleNode() || (topology.hasRegions() && !isLocal()) ? null : homes.known(topology, partition);
         if (home != null
-                && (isFenced(partition) || topology.ranked(partition, level).contains(home))
+                && (hasEpochs(partition) || topology.ranked(partition, level).contains(home))
                 && test.test(home.node())) {
             return home.node();
         }
@@ -112,8 +112,8 @@ record TopologyTargets(Topology topology, Consistency level, LagCheck lag, Homes
     }
 
     @Override
-    public boolean isFenced(PartitionId partition) {
-        return Homes.areFenced(topology, partition, level);
+    public boolean hasEpochs(PartitionId partition) {
+        return topology.hasEpochs(partition, level);
     }
 
     @Override
@@ -234,7 +234,7 @@ record TopologyTargets(Topology topology, Consistency level, LagCheck lag, Homes
                 ? null
                 : new CommandPath.Place(
                         node,
-                        usesBatches() && isFenced(partition)
+                        usesBatches() && hasEpochs(partition)
                                 ? ImmutableSet.copyOf(topology.ranked(partition, level))
                                 : ImmutableSet.of());
     }

@@ -60,7 +60,7 @@ public final class ReceiptSearch {
                 || port.admission().isClosed()
                 || port.clock().monotonicNanos() - deadlineNanos >= 0
                 || (topology.hasRegions() && !regionOfHome(topology).equals(region))
-                || !Homes.areFenced(topology, partition, Consistency.DEFAULT)) {
+                || !topology.hasEpochs(partition, Consistency.DEFAULT)) {
             found.complete(CallReceipt.unknown(ticket));
             return;
         }

@@ -43,7 +43,7 @@ public final class CensusPoll {
                 List.of(),
                 0,
                 ports.clock().monotonicNanos() + Canvass.PATIENCE_NANOS);
-        boolean hasEpochs = group.electorates().stream().anyMatch(each -> isFenced(group, each));
+        boolean hasEpochs = group.electorates().stream().anyMatch(each -> hasEpochs(group, each));
         return new Canvass<HomeCall.PollAnswer>(
                         group, ports.scheduler(), some -> group.majority().isReachedBy(some.answered()))
                 .call(hasEpochs ? group.responding() : 0, _ -> call)
@@ -52,13 +52,13 @@ public final class CensusPoll {
                         .toList()));
     }
 
-    private static boolean isFenced(HomeGroup group, Electorate electorate) {
-        return Homes.areFenced(group.topology(), electorate.partition(), Consistency.DEFAULT);
+    private static boolean hasEpochs(HomeGroup group, Electorate electorate) {
+        return group.topology().hasEpochs(electorate.partition(), Consistency.DEFAULT);
     }
 
     private static HomeCensus count(HomeGroup group, Canvass<HomeCall.PollAnswer> answers, int at) {
         Electorate electorate = group.electorates().get(at);
-        if (!isFenced(group, electorate)) {
+        if (!hasEpochs(group, electorate)) {
             // Without epochs, commands run at the first replica that responds.
             long responding = group.responding() & electorate.majority().group();
             return responding == 0 ? UNKNOWN : servedBy(group, electorate, Long.numberOfTrailingZeros(responding));

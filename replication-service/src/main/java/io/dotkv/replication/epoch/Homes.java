@@ -93,11 +93,6 @@ public final class Homes {
         return made;
     }
 
-    /** Whether commands at this level run in epochs. A partition with a single replica has one home anyway. */
-    public static boolean areFenced(Topology topology, PartitionId partition, Consistency level) {
-        return topology.hasEpochs(partition, level);
-    }
-
     /** The home to which commands may be sent now; null if they have to {@link #await} one. */
     public @Nullable ReplicaClient usable(Topology under, PartitionId partition) {
         HomeLease lease = leases.of(partition);
@@ -123,7 +118,7 @@ public final class Homes {
 
     /** Keeps the home {@link #known} at a node that may send it no commands. */
     public void follow(Topology under, PartitionId partition) {
-        if (areFenced(under, partition, Consistency.DEFAULT)
+        if (under.hasEpochs(partition, Consistency.DEFAULT)
                 && leases.of(partition).isOlderThan(KNOWN_NANOS / 3, clock.elapsedNanos())) {
             refresh(partition);
         }

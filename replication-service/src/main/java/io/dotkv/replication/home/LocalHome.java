@@ -94,7 +94,7 @@ public final class LocalHome implements CommandHome, HomeReports {
         if (under == null || under.homeOrder(level).isEmpty()) {
             return Optional.empty();
         }
-        return (Homes.areFenced(under, FIRST, level) ? inForce(under) : Optional.<ReplicaClient>empty())
+        return (under.hasEpochs(FIRST, level) ? inForce(under) : Optional.<ReplicaClient>empty())
                 .or(() -> Optional.ofNullable(firstThatResponds(under.homeOrder(level))))
                 .map(ReplicaClient::node);
     }
@@ -202,13 +202,13 @@ public final class LocalHome implements CommandHome, HomeReports {
         if (order.stream().noneMatch(ReplicaClient::isOwn)) {
             return false;
         }
-        boolean isFenced = Homes.areFenced(under, partition, level);
+        boolean hasEpochs = under.hasEpochs(partition, level);
         ReplicaClient first = firstThatResponds(order);
-        ReplicaClient known = isFenced ? homes.known(under, partition) : null;
+        ReplicaClient known = hasEpochs ? homes.known(under, partition) : null;
         boolean isFirst = first != null && first.isOwn();
         boolean isHome = known == null ? isFirst : known.isOwn();
         // Each further order of replicas would cost polls of its own.
-        if (isFenced && (isHome || isFirst || !under.homeOrder(level).isEmpty())) {
+        if (hasEpochs && (isHome || isFirst || !under.homeOrder(level).isEmpty())) {
             homes.follow(under, partition);
         }
         return isHome;

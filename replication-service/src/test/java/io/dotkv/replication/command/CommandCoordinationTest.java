@@ -77,7 +77,7 @@ class CommandCoordinationTest {
 
     private final CommandTargets targets = new CommandTargets() {
         @Override
-        public boolean isFenced(PartitionId partition) {
+        public boolean hasEpochs(PartitionId partition) {
             return false;
         }
 

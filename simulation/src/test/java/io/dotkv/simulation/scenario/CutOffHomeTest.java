@@ -144,12 +144,20 @@ class CutOffHomeTest {
         var _ = client("n1").pipeline(List.of("incrby count 10"));
         cut();
         ScriptedNode home = c.node("n1");
-        var deleted = home.replication().write(new Operation.Write(Key.of("count"), Optional.empty(), Optional.empty(), Consistency.ONE, "delete", home.deadlineNanos() + 20 * SECOND));
+        var deleted = home.replication()
+                .write(new Operation.Write(
+                        Key.of("count"),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Consistency.ONE,
+                        "delete",
+                        home.deadlineNanos() + 20 * SECOND));
         c.pass(2 * SECOND);
         heal();
         c.done(deleted);
 
-        assertThat(c.await(client("n1").pipeline(List.of("get count"))).getFirst()).isIn(Reply.NIL, Reply.text("10"));
+        assertThat(c.await(client("n1").pipeline(List.of("get count"))).getFirst())
+                .isIn(Reply.NIL, Reply.text("10"));
     }
 
     private void cut() {

@@ -14,7 +14,6 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
-import io.dotkv.kernel.ExpiryRole;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
@@ -22,8 +21,6 @@ import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.Edit;
 import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.kernel.collections.Kind;
-import io.dotkv.kernel.collections.PopRow;
-import io.dotkv.kernel.types.ElementLeaves;
 import io.dotkv.kernel.types.LargeCollections;
 import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.Ranking;
@@ -31,17 +28,13 @@ import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.WriteId;
 import io.dotkv.storage.api.engine.EngineException;
-import io.dotkv.storage.api.engine.Room;
 import io.dotkv.storage.replica.retry.OwnAttempt;
 import io.dotkv.storage.replica.store.ExpiryIndex;
 import io.dotkv.storage.replica.store.NotServedException;
 import io.dotkv.storage.replica.write.HotRows;
 import io.dotkv.storage.replica.write.RollbackLog;
-import io.dotkv.storage.replica.write.RowSummary;
-import io.dotkv.storage.replica.write.RowWriter;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -66,7 +59,7 @@ public final class CommandRunner {
     private final CollectionPorts ports;
     private final int maxValueBytes;
     private final CollectionSweep sweep;
-    private final FreshElements fresh = new FreshElements();
+    private final EditWrite.Shared writes;
 
     /**
      * One attempt of a command.
@@ -100,7 +93,7 @@ public final class CommandRunner {
         }
 
         /** Whether a former home may have run the command, although a quorum knows nothing of that. */
-        private boolean isRepeatedByHome() {
+        boolean isRepeatedByHome() {
             return mode.has(Requests.Execute.Option.HAS_ASKED) && !mode.epoch().isNone() && !mode.isBatched();
         }
 
@@ -112,6 +105,7 @@ public final class CommandRunner {
     public CommandRunner(CollectionPorts ports, int maxValueBytes) {
         this.ports = ports;
         this.maxValueBytes = maxValueBytes;
+        this.writes = new EditWrite.Shared(ports, maxValueBytes, new FreshElements());
         this.sweep = new CollectionSweep(ports);
     }
 
@@ -195,7 +189,7 @@ public final class CommandRunner {
             Edit edit = open.editFor(state);
             Delta delta = edit.isEmpty()
                     ? null
-                    : new Change(key, state, edit, attempt)
+                    : new EditWrite(writes, key, state, edit, attempt)
                             .planned(Reply.OK, Row.EMPTY, EarlyExpiries.NONE, PopChanges.NONE);
             keys.sealed(key);
             return delta;
@@ -204,7 +198,9 @@ public final class CommandRunner {
         }
     }
 
-    private boolean mayFold(Command command, Attempt attempt, OpenKeys keys) { return attempt.mode.has(Requests.Execute.Option.FOLDS) && keys.hasRoom()
+    private boolean mayFold(Command command, Attempt attempt, OpenKeys keys) {
+        return attempt.mode.has(Requests.Execute.Option.FOLDS)
+                && keys.hasRoom()
                 && attempt.mode.retries() == Requests.Execute.Retries.NONE
                 && attempt.mayAdd
                 && PendingPop.rowOf(command) == null
@@ -215,7 +211,7 @@ public final class CommandRunner {
         sweep.cancelClearedShares(attempt.own);
         ports.indexes().trim();
         Key key = command.key();
-        requireUnknown(requestIdOf(command, attempt), key, attempt);
+        requireUnknown(ports, requestIdOf(command, attempt), key, attempt);
         OpenKey open = keys == null ? null : keys.get(key);
         if (keys != null && open != null && !mayFold(command, attempt, keys)) {
             throw new OpenKeys.MustSealException();
@@ -239,17 +235,11 @@ public final class CommandRunner {
                                 attempt.id,
                                 maxValueBytes,
                                 Slot.writerOf(attempt.own)));
-                boolean changes = !(reply instanceof Reply.Failed) && !edit.isEmpty();
-                OpenKey folded = changes && keys != null && mayFold(command, attempt, keys)
-                        ? keys.fold(key, state, edit, attempt)
+                Execution onOpenKey = keys != null && (open != null || mayFold(command, attempt, keys))
+                        ? keys.take(command, reply, state, edit, attempt)
                         : null;
-                if (folded != null) {
-                    return Execution.folded(
-                            reply, folded.kind() == null ? Executed.Effect.DELETED : Executed.Effect.CHANGED);
-                } else if (open != null && (changes || PendingPop.areDeletedBy(command, edit))) {
-                    throw new OpenKeys.MustSealException();
-                } else if (open != null) {
-                    return Execution.unchanged(reply);
+                if (onOpenKey != null) {
+                    return onOpenKey;
                 }
                 early = EarlyExpiries.of(state, edit, attempt.homes);
             }
@@ -258,7 +248,7 @@ public final class CommandRunner {
                     ? PopChanges.NONE
                     : PopChanges.of(ports, command, edit, attempt.nowMillis);
             Delta endMark = changesNothing && !isPending && !early.areNone()
-                    ? pops.addTo(new Change(command, state, edit, attempt).writeOf(key, state.row()))
+                    ? pops.addTo(new EditWrite(writes, command, state, edit, attempt).writeOf(key, state.row()))
                             .stageEndMark(early.markMillis())
                     : null;
             if (command.verb().equals(Verbs.VERSION) && reply instanceof Reply.Bulk(Bytes version)) {
@@ -268,7 +258,7 @@ public final class CommandRunner {
             if (popKey != null && isPending && edit.isEmpty() && endsPop(command, reply)) {
                 // The queue gets no event, which would end a WATCH of it.
                 String requestId = requestIdOf(command, attempt);
-                Delta delta = new Change(command, state, edit, attempt)
+                Delta delta = new EditWrite(writes, command, state, edit, attempt)
                         .writeOf(popKey, popRow)
                         .stageSmallDelete(requestId);
                 return Execution.staged(reply, Executed.Effect.NONE, delta, requestId);
@@ -278,7 +268,7 @@ public final class CommandRunner {
             } else if (changesNothing && !pops.areNone()) {
                 // Here too, the queue gets no event.
                 Key first = pops.records().firstEntry().getKey();
-                KeyWrite write = new Change(command, state, edit, attempt).writeOf(first, ports.row(first));
+                KeyWrite write = new EditWrite(writes, command, state, edit, attempt).writeOf(first, ports.row(first));
                 String requestId = requestIdOf(command, attempt);
                 return Execution.staged(
                         reply, Executed.Effect.NONE, pops.addTo(write).stage(requestId), requestId);
@@ -292,7 +282,7 @@ public final class CommandRunner {
             }
             return renewsTooLate(edit, state, attempt)
                     ? stage(command, attempt.atPresent(), keys)
-                    : new Change(command, state, edit, attempt).stage(reply, popRow, early, pops);
+                    : new EditWrite(writes, command, state, edit, attempt).stage(reply, popRow, early, pops);
         } catch (CommandException e) {
             return Execution.unchanged(e.reply());
         } catch (LargeCollection.StaleIndexException e) {
@@ -360,7 +350,7 @@ public final class CommandRunner {
         }
     }
 
-    private static String requestIdOf(Command command, Attempt attempt) {
+    static String requestIdOf(Command command, Attempt attempt) {
         return attempt.mode.storesWriteIds() && command.verb().writes() ? attempt.id.toString() : "";
     }
 
@@ -437,203 +427,13 @@ public final class CommandRunner {
      *       may have arrived here before the first attempt.
      * </ul>
      */
-    private void requireUnknown(String requestId, Key key, Attempt attempt) {
+    static void requireUnknown(CollectionPorts ports, String requestId, Key key, Attempt attempt) {
         WriteId name = attempt.mode.mayBeRetry() || attempt.mode.keepsReplies() ? WriteId.of(requestId, key) : null;
         if (name != null && ports.rows().writes().known(name, ports.rows().clock()) != null) {
             throw new NotServedException(
                     Refusal.Reason.CONDITION_FAILED,
                     Refusal.Cause.ALREADY_APPLIED,
                     "an earlier attempt was applied, and its reply is not known here");
-        }
-    }
-
-    /** The staging of one edit. */
-    private final class Change {
-
-        private final Key key;
-        private final StoredKey state;
-        private final Edit edit;
-        private final Attempt attempt;
-        /**
-         * Whether the command trims or consumes a stream. Such commands write only small records, and may run in a full
-         * storage, because they help to empty it.
-         */
-        private final boolean drainsStream;
-
-        /** The row of the pending pop that the command begins or ends. It only moves elements, and needs no room. */
-        private final @Nullable Key popKey;
-
-        /** Tells the list elements that have no past. */
-        private final Predicate<Bytes> isFresh;
-
-        private String requestId;
-
-        /** For a {@link NetEdit}. */
-        Change(Key key, StoredKey state, Edit edit, Attempt attempt) {
-            this.key = key;
-            this.popKey = null;
-            this.state = state;
-            this.edit = edit;
-            this.attempt = attempt;
-            this.drainsStream = false;
-            this.isFresh = _ -> true;
-            this.requestId = "";
-        }
-
-        Change(Command command, StoredKey state, Edit edit, Attempt attempt) {
-            this.key = command.key();
-            this.popKey = PendingPop.rowOf(command);
-            this.state = state;
-            this.edit = edit;
-            this.attempt = attempt;
-            this.drainsStream = edit.kind() == Kind.STREAM && !command.wakesWaiters();
-            this.isFresh = name -> FreshElements.isFresh(name, attempt);
-            this.requestId = requestIdOf(command, attempt);
-        }
-
-        Execution stage(Reply reply, Row popRow, EarlyExpiries early, PopChanges pops) {
-            boolean adds = edit.kind() == Kind.STRING
-                    || edit.elements().sequencedValues().stream()
-                            .anyMatch(each -> !(each instanceof Edit.Remove || each instanceof Edit.Expire));
-            if (adds && !attempt.mayAdd && !drainsStream && popKey == null) {
-                throw new NotServedException(Refusal.Reason.OVERLOADED, Refusal.Cause.STORAGE_FULL, Room.FULL);
-            }
-            Delta plain = pops.areNone() ? plainPut() : null;
-            if (plain != null) {
-                return Execution.staged(reply, Executed.Effect.CHANGED, plain, requestId);
-            }
-            EditPlanner.check(key, edit);
-            boolean existed = !adds && state.kind() != null;
-            Delta delta = planned(reply, popRow, early, pops);
-            if (delta == null) {
-                return Execution.unchanged(reply);
-            }
-            return Execution.staged(
-                    reply, existed && isGone() ? Executed.Effect.DELETED : Executed.Effect.CHANGED, delta, requestId);
-        }
-
-        private boolean isGone() {
-            for (Leaf leaf : ports.row(key).liveAt(attempt.nowMillis).leaves()) {
-                Kind headed = LargeCollections.headOf(leaf);
-                if (ElementLeaves.kindOf(leaf) != null
-                        || (headed != null && headed != Kind.STRING && !hasOnlyExpired(headed))) {
-                    return false;
-                }
-            }
-            return true;
-        }
-
-        private boolean hasOnlyExpired(Kind kind) {
-            return ports.indexes().of(new ElementRows(key, kind)).hasOnlyExpired(attempt.nowMillis);
-        }
-
-        /** Stages a string that replaces a row with only a plain value, by a short path. Null for any other edit. */
-        private @Nullable Delta plainPut() {
-            Bytes value = edit.string();
-            if (value == null
-                    || !edit.clears()
-                    || edit.keepsExpiry()
-                    || edit.amount().isPresent()
-                    || ports.history().keeps(key)) {
-                return null;
-            }
-            RowWriter rows = ports.rows();
-            RowSummary old = state.isRead() ? null : rows.plainPuts().summary(key);
-            if (old == null && (old = rows.plainPuts().summary(key, state.row())) == null) {
-                return null;
-            }
-            Leaf leaf = new Leaf(
-                    rows.next(attempt.own),
-                    Bytes.EMPTY,
-                    attempt.time.get().above(old.time()),
-                    value,
-                    edit.expiry().orElse(0),
-                    null,
-                    ExpiryRole.SETS);
-            if (rows.staging().rollbackLog().isRecording()) {
-                Delta delta = rows.plainPuts().deltaOf(key, leaf, old, requestId.isEmpty() ? null : ownAttempt());
-                rows.join(delta, state.row());
-                return delta;
-            }
-            return rows.plainPuts()
-                    .coordinate(key, leaf, old, WriteId.of(requestId, key), ownAttempt())
-                    .delta();
-        }
-
-        KeyWrite writeOf(Key written, Row before) {
-            return new KeyWrite(
-                    ports,
-                    new KeyWrite.Writer(
-                            attempt.own,
-                            attempt.time.get(),
-                            EarlyExpiries.endMillis(before, attempt.nowMillis),
-                            ownAttempt(),
-                            attempt.mode.has(Requests.Execute.Option.MAY_LACK_EXPIRY)),
-                    written,
-                    before);
-        }
-
-        private @Nullable Delta planned(Reply reply, Row popRow, EarlyExpiries early, PopChanges pops) {
-            StringPlanner strings = new StringPlanner(
-                    state, edit, maxValueBytes, ports.history().keeps(key), attempt.mode.mayBeRetry());
-            strings.preferWholeValue();
-            KeyWrite write = pops.addTo(writeOf(key, state.row()));
-            if (popKey != null && reply instanceof Reply.Bulk(Bytes taken)) {
-                boolean outlivesQueue =
-                        Objects.requireNonNull(PopRow.of(popKey)).outlivesQueue();
-                write.pendingPop(popKey, popRow).putString(taken, true, outlivesQueue ? 0 : state.expiresMillis());
-            } else if (popKey != null) {
-                write.pendingPop(popKey, popRow).remove(_ -> true);
-            } else if (edit.onlyClears() && pops.areNone() && !LargeCollections.hasHead(state.row())) {
-                return write.stageSmallDelete(requestId);
-            }
-            if (!edit.clears()) {
-                early.plan(write, state);
-            }
-            if (edit.kind() == Kind.LIST) {
-                fresh.writeBegins(ports.rows().lastIssued(attempt.own));
-            }
-            new EditPlanner(state, edit, write, attempt, fresh, isFresh).plan(strings);
-            if (!write.isInline()) {
-                return write.stage(requestId);
-            } else if (write.inline().isEmpty()) {
-                return null;
-            }
-            Delta delta = write.inlineDelta(requestId);
-            if (!edit.elements().isEmpty()
-                    && delta.leaves().stream().anyMatch(leaf -> delta.events().contains(leaf.dot()))) {
-                requireNoAttemptOfFormat5(delta);
-            }
-            return write.stageInline(delta, requestId);
-        }
-
-        /**
-         * A node that was upgraded from format 5 of the data folder still has write ids of that format. There, the id
-         * of a write of elements also hashes the paths of the written leaves. The first attempt of a retry may be
-         * stored under such an id, so that id is checked too.
-         */
-        private void requireNoAttemptOfFormat5(Delta delta) {
-            if (attempt.mode.mayBeRetry()) {
-                requireUnknown(WriteId.ofShape(requestId, delta), key, attempt);
-            }
-        }
-
-        private OwnAttempt ownAttempt() {
-            // A retry gets a high rank (ASKED) if a quorum knows no earlier attempt. It then stays when an attempt of
-            // lower rank is removed. A new entry of a list or stream replaces no other write, so it needs no high rank.
-            // With one, the entry of a retry would stay even after the entry of the first attempt has been popped.
-            boolean isPush = edit.kind() == Kind.LIST || edit.kind() == Kind.STREAM;
-            // Replicas usually keep the expired leaves of one attempt while those of another attempt live. That is
-            // turned off for a string that is derived from the replica's present value, as by SETBIT, because such a
-            // string can differ between attempts.
-            boolean mayDiffer = edit.patches() != null || (edit.string() != null && !edit.clears());
-            return new OwnAttempt(
-                    attempt.mode.has(Requests.Execute.Option.HAS_ASKED) && !isPush
-                            ? Ranking.ASKED
-                            : Ranking.BY_REPLACED,
-                    0,
-                    !mayDiffer,
-                    attempt.isRepeatedByHome());
         }
     }
 }

@@ -1,8 +1,9 @@
 package io.dotkv.storage.collection;
 
-import java.util.function.BooleanSupplier;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
+import io.dotkv.commands.Reply;
+import io.dotkv.commands.verbs.PendingPop;
 import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.Edit;
@@ -13,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +32,7 @@ public final class OpenKeys {
 
     private final BooleanSupplier hasRoom;
 
- /** A command needs the rows of its key. It has changed nothing, and has to run again after the seal. */
+    /** A command needs the rows of its key. It has changed nothing, and has to run again after the seal. */
     public static final class MustSealException extends RuntimeException {
         MustSealException() {
             super(null, null, false, false);
@@ -38,15 +40,15 @@ public final class OpenKeys {
     }
 
     /** @param hasRoom tells whether keys may open and grow */
- public OpenKeys(BooleanSupplier hasRoom) {
- this.hasRoom = hasRoom;
- }
+    public OpenKeys(BooleanSupplier hasRoom) {
+        this.hasRoom = hasRoom;
+    }
 
- boolean hasRoom() {
- return hasRoom.getAsBoolean();
- }
+    boolean hasRoom() {
+        return hasRoom.getAsBoolean();
+    }
 
- /** The keys that have to be sealed. */
+    /** The keys that have to be sealed. */
     public List<Key> keys() {
         return List.copyOf(open.sequencedKeySet());
     }
@@ -74,9 +76,27 @@ public final class OpenKeys {
         }
     }
 
-    /** Adds the edit of a command to its key, which it opens if needed. Null if the edit has to be staged. */
+    /**
+     * Takes a command that has made its reply and its edit. Null if its key is not open, and the edit does not open it.
+     *
+     * @throws MustSealException if the key is open, and the edit has to be staged
+     */
     @Nullable
-    OpenKey fold(Key key, StoredKey state, Edit edit, CommandRunner.Attempt attempt) {
+    Execution take(Command command, Reply reply, StoredKey state, Edit edit, CommandRunner.Attempt attempt) {
+        boolean changes = !(reply instanceof Reply.Failed) && !edit.isEmpty();
+        OpenKey folded = changes ? fold(command.key(), state, edit, attempt) : null;
+        if (folded != null) {
+            return Execution.folded(reply, folded.kind() == null ? Executed.Effect.DELETED : Executed.Effect.CHANGED);
+        } else if (get(command.key()) == null) {
+            return null;
+        } else if (changes || PendingPop.areDeletedBy(command, edit)) {
+            throw new MustSealException();
+        }
+        return Execution.unchanged(reply);
+    }
+
+    /** Adds the edit of a command to its key, which it opens if needed. Null if the edit has to be staged. */
+    private @Nullable OpenKey fold(Key key, StoredKey state, Edit edit, CommandRunner.Attempt attempt) {
         if (!staged.contains(key) || !NetEdit.mayFold(edit, attempt)) {
             return null;
         }

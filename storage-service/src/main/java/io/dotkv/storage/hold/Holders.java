@@ -102,11 +102,11 @@ public final class Holders {
         }
 
         /** Whether it writes a share of a key. A put leaves no cancel for an own share, which would thus come back. */
- default boolean addsTo(Key key) {
- return false;
- }
+        default boolean addsTo(Key key) {
+            return false;
+        }
 
- /** The blocker for a task that queues itself at the shard again, and has {@link Precedence} there. */
+        /** The blocker for a task that queues itself at the shard again, and has {@link Precedence} there. */
         default Blocker beforeNextBatch(Holds holds) {
             return this;
         }
@@ -123,7 +123,8 @@ public final class Holders {
         return switch (access) {
             case QUICK_READ -> undecided != null ? undecided : latchOrClaim(holds, row);
             case EVICTION -> program != null ? program : latchOrClaim(holds, row);
-            case PUT -> program == null || (program.givesWay() && !program.addsTo(row)) ? null : program.beforeNextBatch(holds);
+            case PUT ->
+                program == null || (program.givesWay() && !program.addsTo(row)) ? null : program.beforeNextBatch(holds);
             case UPDATE -> program == null ? null : program.beforeNextBatch(holds);
             case DELTA -> undecided == null ? null : undecided.beforeNextBatch(holds);
             case FAR_DELTA ->

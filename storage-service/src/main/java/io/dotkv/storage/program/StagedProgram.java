@@ -1,11 +1,10 @@
 package io.dotkv.storage.program;
 
-import io.dotkv.kernel.types.Cancels;
-import java.util.stream.Stream;
 import com.google.common.collect.Iterables;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.types.Cancels;
 import io.dotkv.storage.api.PackedWrites;
 import io.dotkv.storage.api.ProgramId;
 import io.dotkv.storage.collection.OpenKeys;
@@ -24,6 +23,7 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,12 +38,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StagedProgram implements RollbackLog.Writer, Holders.Program {
     /**
- * A larger program folds nothing. Its coordinator does not know the size of folded writes, and has to commit before
- * the program is too large.
- */
- private static final long FOLDING_BYTES = 2 << 20;
+     * A larger program folds nothing. Its coordinator does not know the size of folded writes, and has to commit before
+     * the program is too large.
+     */
+    private static final long FOLDING_BYTES = 2 << 20;
 
- private final long holder;
+    private final long holder;
     private final List<PackedWrites.Write> writes = new ArrayList<>();
     private final Set<Key> keys = new LinkedHashSet<>();
     private final LinkedHashMap<Replica, Shard> replicas = new LinkedHashMap<>();
@@ -141,13 +141,15 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
     }
 
     @Override
- public synchronized boolean addsTo(Key key) {
- return writes.stream().map(PackedWrites.Write::delta).filter(delta -> delta.key().equals(key))
- .flatMap(delta -> Stream.concat(Stream.of(delta), delta.parts().stream()))
- .anyMatch(delta -> Iterables.any(delta.leaves(), Cancels::isShare));
- }
+    public synchronized boolean addsTo(Key key) {
+        return writes.stream()
+                .map(PackedWrites.Write::delta)
+                .filter(delta -> delta.key().equals(key))
+                .flatMap(delta -> Stream.concat(Stream.of(delta), delta.parts().stream()))
+                .anyMatch(delta -> Iterables.any(delta.leaves(), Cancels::isShare));
+    }
 
- /** Whether a get or put has waited for the program. */
+    /** Whether a get or put has waited for the program. */
     public boolean isInTheWay() {
         return isInTheWay;
     }

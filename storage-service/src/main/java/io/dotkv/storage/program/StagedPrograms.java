@@ -114,7 +114,8 @@ public final class StagedPrograms implements Holders.Programs {
             record.program()
                     .writes()
                     .all()
-                    .forEach(write -> note(program, RollbackLog.ownerOf(write.delta().key()), write.delta(), 0));
+                    .forEach(write ->
+                            note(program, RollbackLog.ownerOf(write.delta().key()), write.delta(), 0));
             program.storedAs(record);
             program.shown();
             program.move(State.OPEN, afterCommit(record));

@@ -25,9 +25,9 @@ public record Scope(
     public enum Form {
         COMMAND,
         /**
- * A transaction of commands on single keys. After {@code WATCH} it counts as a {@code COMMAND}, which shares no
- * run: if that run were undone, the transaction's own writes would have ended the watch.
- */
+         * A transaction of commands on single keys. After {@code WATCH} it counts as a {@code COMMAND}, which shares no
+         * run: if that run were undone, the transaction's own writes would have ended the watch.
+         */
         PLAIN_TRANSACTION,
         TRANSACTION,
         SCRIPT,

@@ -97,10 +97,13 @@ class SharedRunTest {
     void aScriptThatReadsAnOpenKeyAgainAndAgainIsOneCommit() {
         client.expect("ZADD z 0 " + "m".repeat(30_000) + " > 1");
         AtomicInteger turns = new AtomicInteger();
-        define("loop", (session, _, keyspace) -> Requester.repeat(() -> call(session, keyspace, "zadd z " + turns.incrementAndGet() + " a")
-                .thenCompose(_ -> call(session, keyspace, "zrangebyscore z -" + turns + " 0"))
-                .thenApply(reply -> reply instanceof Reply.Items && turns.get() < 3_000))
-                .thenApply(_ -> Reply.of(turns.get())));
+        define(
+                "loop",
+                (session, _, keyspace) -> Requester.repeat(() -> call(
+                                        session, keyspace, "zadd z " + turns.incrementAndGet() + " a")
+                                .thenCompose(_ -> call(session, keyspace, "zrangebyscore z -" + turns + " 0"))
+                                .thenApply(reply -> reply instanceof Reply.Items && turns.get() < 3_000))
+                        .thenApply(_ -> Reply.of(turns.get())));
 
         client.expect("LOOP x 1 z > 3000");
         assertThat(redis.commits()).isEqualTo(1);

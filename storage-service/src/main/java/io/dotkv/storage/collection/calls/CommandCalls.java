@@ -257,10 +257,10 @@ public final class CommandCalls {
                 break;
             }
             bytes += Reply.weightBytes(reply);
-            boolean isFenced =
+            boolean hasEpochs =
                     next instanceof Command && !request.mode().epoch().isNone();
             done.add(Execution.unchanged(reply)
-                    .after(isFenced ? found.replica().unconfirmed().before(next.key(), request.id()) : null));
+                    .after(hasEpochs ? found.replica().unconfirmed().before(next.key(), request.id()) : null));
             if (next instanceof Command command) {
                 shared.caches().ran(command, id, done.getLast());
             }
