@@ -48,7 +48,7 @@ final class EditPlanner {
     private final KeyWrite write;
     private final CommandRunner.Attempt attempt;
     private final FreshElements fresh;
-    private final Predicate<Bytes> isFresh;
+
     private final long expiresMillis;
 
     /**
@@ -58,14 +58,7 @@ final class EditPlanner {
      */
     private final ExpiryRole keeping;
 
-    EditPlanner(
-            StoredKey state,
-            Edit edit,
-            KeyWrite write,
-            CommandRunner.Attempt attempt,
-            FreshElements fresh,
-            Predicate<Bytes> isFresh) {
-        this.isFresh = isFresh;
+    EditPlanner(StoredKey state, Edit edit, KeyWrite write, CommandRunner.Attempt attempt, FreshElements fresh) {
         this.attempt = attempt;
         this.fresh = fresh;
         this.state = state;
@@ -257,7 +250,7 @@ final class EditPlanner {
      * and do not read such a row.
      */
     private void beginListElement(Bytes name, boolean hasRow) {
-        if (!isFresh.test(name)) {
+        if (!fresh.isFresh(name)) {
             fresh.rewrites();
             if (hasRow && !attempt.mode().storesWriteIds()) {
                 write.element(Kind.LIST, name).remove(_ -> true);

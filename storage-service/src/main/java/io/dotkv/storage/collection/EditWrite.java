@@ -191,9 +191,9 @@ final class EditWrite {
             early.plan(write, state);
         }
         if (edit.kind() == Kind.LIST) {
-            fresh.writeBegins(ports.rows().lastIssued(attempt.own()));
+            fresh.writeBegins(ports.rows().lastIssued(attempt.own()), isFresh);
         }
-        new EditPlanner(state, edit, write, attempt, fresh, isFresh).plan(strings);
+        new EditPlanner(state, edit, write, attempt, fresh).plan(strings);
         if (!write.isInline()) {
             return write.stage(requestId);
         } else if (write.inline().isEmpty()) {

@@ -6,6 +6,7 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.storage.api.Requests;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Tells which list elements of a replica have no past. An element is <i>fresh</i> if it is named after the random id of
@@ -19,12 +20,20 @@ final class FreshElements {
     /** The own list leaves with a higher counter are fresh. The maximum stands for all events so far. */
     private long freshAfter = Long.MAX_VALUE;
 
+    private Predicate<Bytes> isFresh = _ -> false;
+
+    /** Whether an element of the present write is fresh. */
+    boolean isFresh(Bytes name) {
+        return isFresh.test(name);
+    }
+
     static boolean isFresh(Bytes name, CommandRunner.Attempt attempt) {
         return attempt.mode().retries() == Requests.Execute.Retries.NONE && ListPositions.isOf(name, attempt.id());
     }
 
     /** A write of a list begins after the own event with this counter. */
-    void writeBegins(long lastIssued) {
+    void writeBegins(long lastIssued, Predicate<Bytes> freshNames) {
+        isFresh = freshNames;
         freshAfter = Math.min(freshAfter, lastIssued);
     }
 

@@ -15,7 +15,6 @@ import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.write.RollbackLog;
 import io.dotkv.storage.shard.Shard;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -47,7 +46,7 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
     private final List<PackedWrites.Write> writes = new ArrayList<>();
     private final Set<Key> keys = new LinkedHashSet<>();
     private final LinkedHashMap<Replica, Shard> replicas = new LinkedHashMap<>();
-    private final Map<Replica, OpenKeys> openKeys = new HashMap<>();
+    private final Map<Replica, OpenKeys> openKeys = new LinkedHashMap<>();
     private final List<Runnable> waiting = new ArrayList<>(0);
     private volatile State state = State.OPEN;
     private volatile boolean isShown;

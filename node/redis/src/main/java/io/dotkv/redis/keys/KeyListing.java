@@ -31,7 +31,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -251,7 +251,7 @@ record KeyListing(Session session, int database, Bytes prefix, SlotSet slots) {
                 return CompletableFuture.completedFuture(page);
             }
             Database database = session.databases().get(listing.database);
-            Set<Bytes> expired = new HashSet<>();
+            Set<Bytes> expired = new LinkedHashSet<>();
             int[] next = {0};
             return Requester.repeat(() -> database.run(
                                     session.caller(),
