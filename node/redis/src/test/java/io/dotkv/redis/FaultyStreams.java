@@ -121,6 +121,11 @@ public final class FaultyStreams implements ProgramStreams, CommandHome {
     }
 
     @Override
+    public long layoutVersion() {
+        return 0;
+    }
+
+    @Override
     public boolean shareRegion(int first, int second) {
         return true;
     }

@@ -37,6 +37,9 @@ public interface CommandHome {
     /** Whether the commands of two databases run in the same region, and neither is changing its region. */
     boolean shareRegion(int first, int second);
 
+    /** The version of the layout, which decides the order in which programs acquire their latches. */
+    long layoutVersion();
+
     /** The member that should run a script or transaction with these keys. Empty if none is better than this one. */
     Optional<NodeId> hostOf(Consistency level, int database, List<Bytes> keys);
 

@@ -128,6 +128,12 @@ public final class LocalHome implements CommandHome, HomeReports {
     }
 
     @Override
+    public long layoutVersion() {
+        Topology under = topology.get();
+        return under == null ? 0 : under.placement();
+    }
+
+    @Override
     public boolean existsForStored(Consistency level, int database, List<Key> keys) {
         Topology far = router.farTopologyOf(database);
         Topology under = far == null ? topology.get() : far;

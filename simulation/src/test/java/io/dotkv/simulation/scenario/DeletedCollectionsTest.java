@@ -120,7 +120,7 @@ class DeletedCollectionsTest {
         c.pass(70 * SECOND);
         largestBatch.clear();
         // One call of the storage is too short for the range of the collection.
-        n3.machine().disk().slowDown(4 * SECOND);
+        n3.machine().disk().slowDown(8 * SECOND);
 
         n3.start();
         c.pass(90 * SECOND);

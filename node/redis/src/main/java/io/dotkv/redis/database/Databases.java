@@ -159,6 +159,11 @@ public final class Databases {
         return known != null && known.existsForStored(settings.level(), first, Lists.transform(keys, Key::new));
     }
 
+    long layoutVersion() {
+        CommandHome known = home;
+        return known == null ? 0 : known.layoutVersion();
+    }
+
     boolean shareRegion(int first, int second) {
         CommandHome known = home;
         return known != null && known.shareRegion(first, second);

@@ -391,6 +391,12 @@ final class LatchedRun {
     }
 
     private final class Facts implements RunFacts {
+        private final long layout = sender.databases().layoutVersion();
+
+        @Override
+        public boolean hasOldLayout() {
+            return layout != sender.databases().layoutVersion();
+        }
 
         @Override
         public boolean mayWrite(Key key) {

@@ -244,6 +244,12 @@ final class HeldLatches {
         if (whyReleased != null) {
             // Release again, because the step that is still under way may acquire further latches.
             return maintain(Maintenance.PLAIN, onAll(Action.RELEASE, Bytes.EMPTY));
+        } else if (hasWaitedLong && untakenGroups > 1 && facts.hasOldLayout()) {
+            // Later programs acquire their latches in another order, and each of them could deadlock with this one.
+            hasGivenWay = true;
+            List<ProgramEffect> release = release(GAVE_WAY);
+            tickLater(nowNanos);
+            return release;
         }
         isProbeDue =
                 hasWaitedLong && (isPatient() || waitedTicks <= TICKS_OF_PROBE || waitedTicks % TICKS_OF_PROBE == 0);

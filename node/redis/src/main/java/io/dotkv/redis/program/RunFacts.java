@@ -18,6 +18,9 @@ public interface RunFacts {
     /** Whether these commands have the home of an atomic run. */
     boolean areAtHome(List<Command> commands);
 
+    /** Whether the layout has changed since the run began. */
+    boolean hasOldLayout();
+
     long wallMillis();
 
     long nextRandom();

@@ -56,6 +56,11 @@ class ProgramRunTest {
         }
 
         @Override
+        public boolean hasOldLayout() {
+            return false;
+        }
+
+        @Override
         public long wallMillis() {
             return 9_000;
         }
