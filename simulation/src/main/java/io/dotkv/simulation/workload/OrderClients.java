@@ -34,7 +34,10 @@ public final class OrderClients implements CheckedClients {
     private final LinearHistory history;
     private final List<CompletableFuture<?>> clients = new ArrayList<>();
     private final List<String> errors = new ArrayList<>();
-    private List<SimulatedNode> struck = List.of();
+    
+    /** The nodes of each fault so far. A request to a killed node can end only after the next fault. */
+    private final List<List<SimulatedNode>> struck = new ArrayList<>(List.of(List.of()));
+
     private boolean isOver;
 
     /**
@@ -53,7 +56,7 @@ public final class OrderClients implements CheckedClients {
 
     /** Until the next fault, only the clients of these nodes may get errors. */
     public void expectErrorsAt(List<SimulatedNode> nodes) {
-        struck = nodes;
+        struck.add(nodes);
     }
 
     @Override
@@ -87,10 +90,10 @@ public final class OrderClients implements CheckedClients {
     }
 
     private Pipeline watched(Pipeline pipeline, SimulatedNode node) {
-        boolean wasStruck = struck.contains(node);
+        int first = struck.size() - 1;
         return new Pipeline(
                 pipeline.database(), pipeline.lines(), pipeline.ended().andThen(answer -> {
-                    if (!answer.isDone() && !wasStruck && !struck.contains(node)) {
+                    if (!answer.isDone() && struck.stream().skip(first).noneMatch(nodes -> nodes.contains(node))) {
                         errors.add(pipeline.lines() + " at " + node.id() + " got " + answer.words() + " after "
                                 + ports.nowNanos() / ClientPorts.MILLI + " ms of the run");
                     }
