@@ -29,6 +29,8 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntFunction;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
@@ -52,6 +54,9 @@ final class BatchRecovery {
      * majority is not enough if one of it has just restarted, and forgotten its receipts.
      */
     private static final long RECEIPTS_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** If the other replicas are silent for so long, the own storage is asked all the same. */
+    private static final long SUPPORT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final CompletionStage<Boolean> FAILED = CompletableFuture.completedFuture(false);
 
@@ -105,8 +110,32 @@ final class BatchRecovery {
         term = new Term(counterAbove.applyAsLong(highest().counter()), own);
         BatchCall.Prepare call =
                 new BatchCall.Prepare(topology.placement(), term, partitions(), opening, calls.deadlineNanos());
-        return calls.ask(members(), member -> calls.call(member, call), this::suffice)
+        return calls.ask(
+                        members(),
+                        opening.isEmpty() || beginnings > 1 ? member -> calls.call(member, call) : othersFirst(call),
+                        this::suffice)
                 .thenCompose(this::prepared);
+    }
+
+    /**
+     * Asks the own storage only when another one has taken the call, like the pre-vote of Raft. A former home may not
+     * know that its epoch has ended. Its promise would then make it refuse the batches of the present home.
+     */
+    private IntFunction<CompletionStage<Outcome<BatchCall.Prepared>>> othersFirst(BatchCall.Prepare call) {
+        CompletableFuture<Boolean> isSupported = new CompletableFuture<>();
+        AtomicLong awaited = new AtomicLong(members().stream()
+                .filter(member -> member != own && calls.electorates().responds(member))
+                .count());
+        calls.scheduler().schedule(() -> isSupported.complete(true), awaited.get() == 0 ? 0 : SUPPORT_NANOS);
+        return member -> member == own
+                ? isSupported.thenCompose(goesOn -> goesOn
+                        ? calls.call(own, call)
+                        : CompletableFuture.completedFuture(Outcome.unknown("no other replica has taken the term")))
+                : calls.call(member, call).whenComplete((outcome, _) -> {
+                    if (outcome instanceof Outcome.Done || awaited.decrementAndGet() == 0) {
+                        isSupported.complete(outcome instanceof Outcome.Done);
+                    }
+                });
     }
 
     private Set<Integer> members() {

@@ -34,7 +34,7 @@ public final class OrderClients implements CheckedClients {
     private final LinearHistory history;
     private final List<CompletableFuture<?>> clients = new ArrayList<>();
     private final List<String> errors = new ArrayList<>();
-    
+
     /** The nodes of each fault so far. A request to a killed node can end only after the next fault. */
     private final List<List<SimulatedNode>> struck = new ArrayList<>(List.of(List.of()));
 

@@ -61,6 +61,7 @@ class BatchCallsTest {
     private boolean cancelsFirstCommit;
     private boolean raisesFence;
     private boolean forgetsHolds;
+    private boolean othersHaveEndedEpoch;
     private String slow = "";
     private final CompletableFuture<Boolean> mayAccept = new CompletableFuture<>();
     private int prepares;
@@ -88,6 +89,10 @@ class BatchCallsTest {
                             })
                             .on(BatchCall.Prepare.class, call -> {
                                 prepares += caller.equals(node) ? 1 : 0;
+                                if (othersHaveEndedEpoch && !caller.equals(node)) {
+                                    return CompletableFuture.completedFuture(Outcome.refused(
+                                            new Refusal(Refusal.Reason.STALE_PLACEMENT, 0, "the epoch has ended")));
+                                }
                                 return node.name().equals(slow) ? BatchFaults.lost() : real.call(call);
                             })
                             .on(
@@ -126,6 +131,17 @@ class BatchCallsTest {
                 call.epochs(),
                 List.of(CallReceipt.answered(ticket, Bytes.EMPTY)),
                 call.deadlineNanos())));
+    }
+
+    @Test
+    void aHomeThatNoReplicaSupportsPromisesItselfNoTerm() {
+        othersHaveEndedEpoch = true;
+        var replies = new ProgramClient(c.node("n1"), UnaryOperator.identity()).pipeline(List.of("incr k"));
+        c.pass(SECOND);
+        assertThat(prepares).isZero();
+
+        othersHaveEndedEpoch = false;
+        assertThat(c.await(replies)).containsExactly(Reply.of(1));
     }
 
     @Test
