@@ -93,7 +93,7 @@ class DrainBeforeMoveTest {
         var _ = client.script(
                         List.of(key),
                         keyspace -> call(keyspace, List.of("strlen " + key))
-                                .thenCompose(read -> client.after(100 * MILLI, read))
+                                .thenCompose(read -> client.after(200 * MILLI, read))
                                 .thenCompose(read -> call(keyspace, List.of("append " + key + " x"))
                                         .thenApply(_ -> read)))
                 .thenCompose(reply -> client.after(90 * MILLI, reply))
