@@ -53,6 +53,11 @@ public final class SimulatedClock implements Clock {
         return time.monotonicNanos();
     }
 
+    /** For how long the machine has truly slept so far, which no node can read. */
+    public long sleptNanos() {
+        return trueNanos() - awakeNanos();
+    }
+
     private long awakeNanos() {
         return Math.max(trueNanos(), wakesNanos) - sleepNanos;
     }

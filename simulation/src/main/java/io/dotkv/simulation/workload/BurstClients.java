@@ -64,7 +64,7 @@ public final class BurstClients implements CheckedClients {
         if (isOver) {
             return;
         }
-        ports.<Result<Chosen>>call(
+        ports.<Result<Chosen>>callByPipeline(
                 "increment " + id,
                 CALL_NANOS,
                 (node, deadlineNanos) -> node.replication()

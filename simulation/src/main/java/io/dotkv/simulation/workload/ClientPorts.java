@@ -70,13 +70,37 @@ public record ClientPorts(
         client.in(1 + random.nextInt(1000 * millis) * 1000L, task);
     }
 
+    /** A {@link #call} that also loses the time for which it waits at a sleeping node, as in a gRPC pipeline. */
+    <T> void callByPipeline(
+            String what,
+            long timeoutNanos,
+            BiFunction<SimulatedNode, Long, CompletionStage<T>> call,
+            Consumer<Optional<T>> taker) {
+        SimulatedNode node = SimulatedNode.anyCalled(place.called(), nodes, random);
+        long sleptNanos = node.clock().sleptNanos();
+        call(
+                node,
+                what,
+                timeoutNanos,
+                (_, deadlineNanos) -> call.apply(node, deadlineNanos - (node.clock().sleptNanos() - sleptNanos)),
+                taker);
+    }
+
     /** Calls a random node, with a deadline by its clock. The time in transit counts. Empty without an answer. */
     <T> void call(
             String what,
             long timeoutNanos,
             BiFunction<SimulatedNode, Long, CompletionStage<T>> call,
             Consumer<Optional<T>> taker) {
-        SimulatedNode node = SimulatedNode.anyCalled(place.called(), nodes, random);
+        call(SimulatedNode.anyCalled(place.called(), nodes, random), what, timeoutNanos, call, taker);
+    }
+
+    private <T> void call(
+            SimulatedNode node,
+            String what,
+            long timeoutNanos,
+            BiFunction<SimulatedNode, Long, CompletionStage<T>> call,
+            Consumer<Optional<T>> taker) {
         long deadlineNanos = node.clock().monotonicNanos() + timeoutNanos;
         var _ = world.network()
                 .call(

@@ -119,7 +119,7 @@ public final class StrictClients implements CheckedClients {
         Key row = KeySpace.KEYS.row(Bytes.utf8("g" + request.group));
         Call call = request.call;
         TransactionId id = new TransactionId(request.client + 1, call.value(), call.value(), KEEP_MILLIS);
-        ports.<Result<Chosen>>call(
+        ports.<Result<Chosen>>callByPipeline(
                 "g" + request.group + " " + call,
                 timeoutNanos,
                 (node, deadlineNanos) -> call.verb() == Verb.READ
