@@ -24,6 +24,9 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>The request is done with its answer, and does not wait for its remaining calls. Otherwise a replica that hangs
  * would keep the memory for the groups of all answered requests taken.
+ *
+ * <p>Receipts age at the proposer while this machine sleeps. So a sleep shortens the time in which a write may be
+ * proposed, or the write could outlast its receipt and be applied again.
  */
 final class PendingTransaction extends RunningCoordination<TransactionCoordination.Effect> {
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -31,11 +34,13 @@ final class PendingTransaction extends RunningCoordination<TransactionCoordinati
     private final StrictCall call;
     private final TransactionCoordination core;
     private final CompletableFuture<Result<Chosen>> result = new CompletableFuture<>();
+    private final long skippedNanos;
     private long rowBytes;
 
     PendingTransaction(StrictCall call, PartitionId partition, ProposerRoute route, RequestPorts port) {
         super("coordinate transaction", port);
         this.call = call;
+        this.skippedNanos = port.clock().skippedNanos();
         this.core =
                 new TransactionCoordination(call, partition, route, port.clock().monotonicNanos());
         span.set("dotkv.partition", partition.number());
@@ -55,8 +60,21 @@ final class PendingTransaction extends RunningCoordination<TransactionCoordinati
     }
 
     private List<TransactionCoordination.Effect> attempt() {
-        return core.attempt(
-                Objects.requireNonNull(port.topology().get()), port.clock().monotonicNanos());
+        long nowNanos = port.clock().monotonicNanos();
+        return nowNanos - proposalDeadlineNanos() >= 0
+                ? core.expired()
+                : core.attempt(Objects.requireNonNull(port.topology().get()), nowNanos);
+    }
+
+    private long proposalDeadlineNanos() {
+        long sleptNanos = call.transaction().isRead() ? 0 : port.clock().skippedNanos() - skippedNanos;
+        return call.deadlineNanos() - sleptNanos;
+    }
+
+    private PaxosCall countingSleeps(PaxosCall sent) {
+        return sent.step() instanceof PaxosCall.Propose
+                ? new PaxosCall(sent.placement(), sent.key(), sent.ballot(), sent.step(), proposalDeadlineNanos())
+                : sent;
     }
 
     @Override
@@ -73,7 +91,7 @@ final class PendingTransaction extends RunningCoordination<TransactionCoordinati
     protected void carryOut(TransactionCoordination.Effect effect) {
         switch (effect) {
             case TransactionCoordination.Send send ->
-                send.replica().paxos(send.call(), outcome -> answered(send, outcome));
+                send.replica().paxos(countingSleeps(send.call()), outcome -> answered(send, outcome));
             case TransactionCoordination.Pause(long nanos) -> port.timers().run(() -> decide(this::attempt), nanos);
             case TransactionCoordination.Answer(Result<Chosen> answer) ->
                 reply(result, answer, call.transaction().sizeBytes());

@@ -237,6 +237,37 @@ class RequestIdsOfStrictKeysTest {
     }
 
     @Test
+    void anAttemptThatSleepsLongerThanItsReceiptLivesIsNotAppliedAgain() {
+        write(AT_ONCE);
+        ScriptedNode awake = proposer();
+        ScriptedNode sleeper = besides(awake).getFirst();
+        TransactionId id = new TransactionId(1, 0, 0, 12_000);
+        c.cut(sleeper.name(), awake.name());
+        var first = add(sleeper, id);
+        sleeper.sleep(14 * SECOND);
+        c.disconnect(sleeper.name(), awake.name());
+        c.heal();
+        assertThat(sum(add(awake, id))).isEqualTo(AT_ONCE + 1);
+        c.pass(13 * SECOND);
+        assertThat(c.done(add(awake, TransactionId.NONE)).group().receipt(id)).isEmpty();
+
+        Result<Chosen> woken = c.await(first);
+
+        assertThat(sum(add(sleeper, TransactionId.NONE))).isEqualTo(AT_ONCE + 3);
+        assertThat(woken).isInstanceOf(Result.Unknown.class);
+    }
+
+    @Test
+    void aWriteThatIsProposedSucceedsThoughTheWallClockIsSetForward() {
+        write(AT_ONCE);
+        ScriptedNode coordinator = besides(proposer()).getFirst();
+        var added = add(coordinator, TransactionId.NONE);
+        coordinator.machine().clock().jump(3_600_000);
+
+        assertThat(sum(added)).isEqualTo(AT_ONCE + 1);
+    }
+
+    @Test
     void aProposerThatHasMissedThePagesAppliesNoRetry() {
         write(AT_ONCE);
         ScriptedNode first = proposer();

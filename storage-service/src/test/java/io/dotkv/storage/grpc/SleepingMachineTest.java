@@ -4,10 +4,20 @@ import static io.dotkv.storage.grpc.InProcess.MILLI;
 import static io.dotkv.storage.grpc.InProcess.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.ports.SeededRandom;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Refusal;
+import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.strict.KeySpace;
+import io.dotkv.storage.api.strict.PartitionBallot;
+import io.dotkv.storage.api.strict.PaxosCall;
+import io.dotkv.storage.api.strict.Transaction;
+import io.dotkv.storage.api.strict.TransactionId;
 import io.dotkv.storage.grpc.exchange.ExchangePorts;
 import io.dotkv.storage.grpc.exchange.ExchangeSettings;
+import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -104,6 +114,21 @@ class SleepingMachineTest {
         sender.aheadNanos += HOUR;
 
         assertThat(isMutationBegun()).isTrue();
+    }
+
+    @Test
+    void aProposalThatMayHaveWaitedThroughASleepIsNotSent() {
+        sender.sleptNanos += HOUR;
+        var step = new PaxosCall.Propose(1, 1, Transaction.READ, TransactionId.NONE, List.of());
+        var call = new PaxosCall(
+                1, KeySpace.KEYS.row(Bytes.utf8("k")), PartitionBallot.NONE, step, both.in(5 * SECOND));
+
+        var answer = remote.call(new Requests.Paxos(call));
+        both.time.runFor(300 * MILLI);
+
+        assertThat(answer)
+                .isCompletedWithValueMatching(outcome -> outcome instanceof Outcome.Refused<?> refused
+                        && refused.refusal().reason() == Refusal.Reason.EXPIRED);
     }
 
     private boolean isMutationBegun() {

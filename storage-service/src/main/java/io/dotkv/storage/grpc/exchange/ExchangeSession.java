@@ -213,7 +213,8 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
 
     /**
      * Moves calls from this stream to another one, the oldest first. A call moves if the peer has not got it, or if
-     * executing it twice does no harm, as with a read.
+     * executing it twice does no harm, as with a read. After a sleep, a proposal of strict keys is refused instead,
+     * because only its coordinator can tell whether it is too old.
      */
     public void moveTo(ExchangeSession other, long nowNanos) {
         SortedMap<Long, PendingCall> moving = new TreeMap<>();
@@ -223,6 +224,8 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
             PendingCall moved = call.moved();
             if (moved == null) {
                 call.unknown("the stream to the storage at " + peer + " became silent when it was sent");
+            } else if (call.isProposal() && hasSlept()) {
+                call.abandon(Refusal.Reason.EXPIRED, "this machine has slept, or its clock was set");
             } else {
                 moving.put(call.id(), moved);
             }

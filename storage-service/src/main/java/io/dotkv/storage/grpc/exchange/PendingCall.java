@@ -168,6 +168,11 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
         return false;
     }
 
+    /** Whether the call asks for a proposal of strict keys. */
+    boolean isProposal() {
+        return false;
+    }
+
     final boolean isHandedOver() {
         return handedOver;
     }

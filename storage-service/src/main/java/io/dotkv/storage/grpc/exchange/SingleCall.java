@@ -6,6 +6,7 @@ import io.dotkv.proto.storage.v1.Reply;
 import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
+import io.dotkv.storage.api.strict.PaxosCall;
 import io.dotkv.storage.grpc.packed.PackedRecord;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -37,6 +38,11 @@ public final class SingleCall<Q, T> extends PendingCall {
 
     public CompletionStage<Outcome<T>> answer() {
         return answer;
+    }
+
+    @Override
+    boolean isProposal() {
+        return request instanceof PaxosCall call && call.step() instanceof PaxosCall.Propose;
     }
 
     @Override
