@@ -179,7 +179,7 @@ final class AvailableDatabase implements Database {
         });
     }
 
-    private static CompletionStage<Void> pauseIf(boolean isWanted, Requester caller) {
+    static CompletionStage<Void> pauseIf(boolean isWanted, Requester caller) {
         CompletableFuture<Void> over = new CompletableFuture<>();
         if (isWanted) {
             caller.scheduler().schedule(() -> over.complete(null), BETWEEN_HOMES_NANOS);

@@ -75,6 +75,7 @@ final class LatchedRun {
 
     private Scheduler.Cancellable alarm = () -> {};
     private long alarmNanos = ProgramRun.NEVER;
+    private @Nullable ResumableCommand resumable;
     private boolean isOver;
     private volatile boolean isShared;
 
@@ -105,6 +106,7 @@ final class LatchedRun {
     /** The stage completes on the caller's scheduler, and never fails. */
     CompletionStage<Reply> carryOut(SortedMap<Bytes, Bytes> groups, KeyProgram program) {
         receipts.join(caller);
+        resumable = path.resumes() && caller.hostedCall() == null ? new ResumableCommand(this, caller) : null;
         return keyspace.carryOut(
                 caller,
                 _ -> caller.onScheduler(ask(new ProgramStep.Begin(groups)))
@@ -119,10 +121,45 @@ final class LatchedRun {
         }
         return ask(new ProgramStep.Finish(reply))
                 .whenComplete((_, _) -> {
-                    epochs.region().end();
+                    (resumable == null ? this : resumable.run()).endRegion();
                     receipts.end();
                 })
                 .thenApply(_ -> reply);
+    }
+
+    private void endRegion() {
+        epochs.region().end();
+    }
+
+    /** Ends the run without a further commit. The future never fails. */
+    CompletableFuture<Boolean> abandon(Reply.Failed fault) {
+        return CompletableFuture.completedFuture(new ProgramStep.Finish(fault))
+                .thenCompose(this::askHere)
+                .handle((_, _) -> {
+                    endRegion();
+                    return true;
+                });
+    }
+
+    /** A new run for the same {@link ResumableCommand}, at the same instant. */
+    synchronized LatchedRun successor() {
+        ProgramPath same = new ProgramPath(path.scope().at(run.instantMillis()), path.reach());
+        LatchedRun next = new LatchedRun(sender.databases(), sender.database(), caller, same, deadlocks);
+        next.resumable = resumable;
+        return next;
+    }
+
+    /** Whether the run has failed for a reason that a new run need not meet. */
+    synchronized boolean wasInterrupted() {
+        return epochs.isBroken() || run.hasLostWrites() || run.hasGivenWay();
+    }
+
+    synchronized boolean isFull() {
+        return run.isFull();
+    }
+
+    boolean mayRead(Key key) {
+        return caller.has(Access.Role.READ, databaseOf(key), DatabaseKeys.nameOf(key));
     }
 
     /** Notes the reply that a client gets if the run commits. */
@@ -173,7 +210,7 @@ final class LatchedRun {
             keyspace.noteChange(executed);
             return executed.effect() == Executed.Effect.NONE
                     ? CompletableFuture.completedFuture(executed)
-                    : ask(new ProgramStep.CommitSoFar()).thenApply(_ -> executed);
+                    : ask(new ProgramStep.CommitSoFar(), true).thenApply(_ -> executed);
         });
     }
 
@@ -204,8 +241,16 @@ final class LatchedRun {
         return run.keys();
     }
 
-    /** Queues a step, which runs when the earlier steps have ended. The future completes on any thread. */
     private CompletableFuture<List<Executed>> ask(ProgramStep step) {
+        return ask(step, false);
+    }
+
+    private CompletableFuture<List<Executed>> ask(ProgramStep step, boolean endsPart) {
+        return resumable == null ? askHere(step) : resumable.ask(step, endsPart);
+    }
+
+    /** Queues a step, which runs when the earlier steps have ended. The future completes on any thread. */
+    CompletableFuture<List<Executed>> askHere(ProgramStep step) {
         Asked asked = new Asked(step, new CompletableFuture<>());
         boolean isFirst;
         synchronized (this) {
@@ -310,6 +355,9 @@ final class LatchedRun {
         sender.commit(staged, others, carried, copies -> {
             if (!carried.isEmpty() && copies instanceof Result.NotApplied && epochs.isBroken()) {
                 receipts.giveBack();
+            }
+            if (resumable != null && copies instanceof Result.Done) {
+                resumable.committed();
             }
             decide(nowNanos -> run.committed(Errors.orThrow(copies), nowNanos));
         });

@@ -15,6 +15,13 @@ record ProgramPath(Scope scope, Reach reach) {
         SEVERAL
     }
 
+    /** Whether the program is a {@link ResumableCommand}. */
+    boolean resumes() {
+        return hasHome()
+                && scope.writes()
+                && (scope.form() == Scope.Form.COMMAND || scope.form() == Scope.Form.TWO_DATABASES);
+    }
+
     boolean hasHome() {
         return reach != Reach.SEVERAL;
     }

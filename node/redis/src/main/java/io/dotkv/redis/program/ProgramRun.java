@@ -5,6 +5,7 @@ import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.verbs.Removal;
+import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Key;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -315,10 +316,22 @@ public final class ProgramRun {
         }
     }
 
+    /** Whether the changes so far are committed before the next command, unless that only asks for a version. */
+    public boolean isFull() {
+        return !uncommitted.hasRoomForAnnouncements() || uncommitted.staged().isFull();
+    }
+
+    /** The wall time at which the commands take place; 0 if it is not chosen yet. */
+    public long instantMillis() {
+        return instantMillis;
+    }
+
     private void makeRoom() {
-        if (!uncommitted.hasRoomForAnnouncements()) {
+        if (!isFull() || run().commands().stream().allMatch(each -> each.verb().equals(Verbs.VERSION))) {
+            return;
+        } else if (!uncommitted.hasRoomForAnnouncements()) {
             commitMidway();
-        } else if (uncommitted.staged().isFull()) {
+        } else {
             requireOwnRun();
             doNext(Task.COMMIT);
         }
@@ -507,7 +520,12 @@ public final class ProgramRun {
 
     /** Whether the run has given way because a node with its writes could not run its next command. */
     public boolean wasGivenUp() {
-        return !hasCommitted && uncommitted.staged().givenUpAt() != null;
+        return !hasCommitted && hasLostWrites();
+    }
+
+    /** Whether a node with writes since the last commit could not run the next command. */
+    public boolean hasLostWrites() {
+        return uncommitted.staged().givenUpAt() != null;
     }
 
     /** Whether the run has given way because it cannot be atomic. */
