@@ -94,6 +94,21 @@ class SharedRunTest {
     }
 
     @Test
+    void aWatchHoldsAlthoughTheScriptBehindItsTransactionIsUndone() {
+        SessionClient watcher = redis.client();
+        SessionClient failing = redis.client();
+        watcher.expect("WATCH n > OK\nMULTI > OK\nINCR n > QUEUED");
+        redis.loseCommands(command -> command.verb().name().equals("decr"));
+
+        client.send("EVAL get 1 n");
+        watcher.send("EXEC");
+        failing.send("EVAL decr 1 n");
+
+        assertThat(watcher.read()).isEqualTo("[1]");
+        assertThat(failing.read()).startsWith("-TRYAGAIN");
+    }
+
+    @Test
     void aScriptThatReadsAnOpenKeyAgainAndAgainIsOneCommit() {
         client.expect("ZADD z 0 " + "m".repeat(30_000) + " > 1");
         AtomicInteger turns = new AtomicInteger();
