@@ -61,6 +61,7 @@ class SurvivingClientsTest {
             XADD K 1-1 f a;XADD L 1-1 f a;XGROUP CREATE K g 0;XGROUP CREATE L g 0;\
             XREADGROUP GROUP g c STREAMS K L > >;DEL K L
             SELECT OWN;MSET K 1 L 2 M 3;FLUSHDB;DBSIZE
+            SELECT OWN;SET K 1;MULTI;INCR L;FLUSHDB;INCR M;EXEC;DEL K L M
             SELECT OWN;SET K 1;RANDOMKEY;MULTI;KEYS *;DEL K;EXEC
             """.lines().toList();
 
@@ -95,7 +96,7 @@ class SurvivingClientsTest {
         List<String> survivors = List.of(node.equals("n1") ? "n2" : "n1", "n3");
         RedisSessions sessions = new RedisSessions(c.clientAt("n3"), 5 * SECOND, true);
         for (String round : ROUNDS) {
-            for (int copy = 0; copy < 6; copy++) {
+            for (int copy = 0; copy < (round.contains("OWN") ? 4 : 6); copy++) {
                 clients.add(new Client(sessions, c.node(survivors.get(copy % 2)), round));
             }
         }

@@ -2,6 +2,7 @@ package io.dotkv.redis.database;
 
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Reply;
+import io.dotkv.kernel.Key;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -63,6 +64,11 @@ public interface Keyspace {
 
     /** Whether this run's changes can be dropped, and the program be run again. True only in the strict database. */
     boolean isTentative();
+
+    /** The keys that a listing can miss until {@link #commitSoFar}; null if the program must commit before it lists. */
+    default @Nullable List<Key> uncommittedKeys() {
+        return null;
+    }
 
     /**
      * Makes the changes so far durable, and visible to scans, before the program goes on. A tentative run applies all

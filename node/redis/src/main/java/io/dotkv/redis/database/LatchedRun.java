@@ -522,6 +522,13 @@ final class LatchedRun {
         }
 
         @Override
+        public @Nullable List<Key> uncommittedKeys() {
+            synchronized (LatchedRun.this) {
+                return run.uncommittedKeys();
+            }
+        }
+
+        @Override
         public CompletionStage<Void> commitSoFar() {
             return client.onScheduler(ask(new ProgramStep.CommitSoFar())).thenRun(() -> {});
         }

@@ -41,6 +41,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +58,10 @@ final class Flush {
     private final Request request;
     private final @Nullable Keyspace outer;
     private final @Nullable PendingPops pops;
+
+    /** The names that the program had changed without a commit when the flush began. */
+    private final List<Key> unlisted;
+
     private boolean isBegun;
 
     private Flush(Session session, Request request, @Nullable Keyspace outer, @Nullable PendingPops pops) {
@@ -64,6 +69,7 @@ final class Flush {
         this.request = request;
         this.outer = outer;
         this.pops = pops;
+        this.unlisted = outer == null ? List.of() : Objects.requireNonNullElse(outer.uncommittedKeys(), List.of());
     }
 
     static void addTo(CommandTable table, @Nullable PendingPops pops) {
@@ -75,9 +81,31 @@ final class Flush {
             String name, @Nullable PendingPops pops, Function<Session, List<Integer>> databases) {
         Handler.Local alone =
                 (session, request) -> new Flush(session, request, null, pops).run(databases.apply(session));
-        Handler.OnKeys nested = (session, request, keyspace) -> KeyspaceCommands.beforeListing(keyspace)
+        Handler.OnKeys nested = (session, request, keyspace) -> prepare(keyspace)
                 .thenCompose(_ -> new Flush(session, request, keyspace, pops).run(databases.apply(session)));
         return new CommandSpec(name, -1, Set.of(Flag.WRITE), KeyPositions.NONE, new Handler.TwoWays(alone, nested));
+    }
+
+    private static CompletionStage<Void> prepare(Keyspace keyspace) {
+        if (keyspace.uncommittedKeys() == null) {
+            return KeyspaceCommands.beforeListing(keyspace);
+        }
+        keyspace.requireTimeToList();
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /**
+     * A program stays one commit if it flushes only a few keys of its own database. Pages would wait for its changes,
+     * and the deletes in other databases cannot be undone with it.
+     */
+    private CompletionStage<FewKeys> commitIfNeeded(List<Integer> databases, FewKeys few) {
+        for (int database : databases) {
+            List<Key> keys = few.byDatabase().get(storedNumber(database));
+            if (outer != null && (keys == null || (database != outer.database() && !keys.isEmpty()))) {
+                return outer.commitSoFar().thenApply(_ -> few);
+            }
+        }
+        return CompletableFuture.completedFuture(few);
     }
 
     private CompletionStage<Reply> run(List<Integer> databases) {
@@ -101,6 +129,7 @@ final class Flush {
                         session.databases().settings().level(),
                         session.databases().deadlineNanos()))
                 .thenApply(Errors::orThrow)
+                .thenCompose(few -> commitIfNeeded(databases, few))
                 .thenCompose(few -> {
                     Predicate<Integer> isSmall = database -> few.byDatabase().containsKey(storedNumber(database));
                     return inTurn(databases.stream().filter(isSmall).toList(), database -> empty(database, few))
@@ -156,8 +185,10 @@ final class Flush {
         List<Key> keys = Objects.requireNonNull(few.byDatabase().get(storedNumber(database)));
         session.databases().requireOpen(session.caller(), database);
         SlotSet slots = session.share().covered();
-        List<Bytes> names = keys.stream()
+        List<Key> own = outer != null && outer.database() == database ? unlisted : List.of();
+        List<Bytes> names = Stream.concat(keys.stream(), own.stream())
                 .map(DatabaseKeys::nameOf)
+                .distinct()
                 .filter(KeyNames::isValid)
                 .filter(slots::hasKey)
                 .toList();

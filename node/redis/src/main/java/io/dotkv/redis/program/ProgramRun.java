@@ -546,6 +546,11 @@ public final class ProgramRun {
         return !hasCommitted;
     }
 
+    /** The keys with changes since the last commit; null unless the run is atomic, not shared, and has not failed. */
+    public @Nullable List<Key> uncommittedKeys() {
+        return isAtomic() && !isShared && !hasFailed() ? uncommitted.writtenKeys() : null;
+    }
+
     /** The keys that commands have latched. */
     public List<Key> keys() {
         return latches.keys();

@@ -7,9 +7,9 @@ import io.dotkv.commands.verbs.Removal;
 import io.dotkv.kernel.Key;
 import io.dotkv.replication.api.StagedWrites;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class UncommittedChanges {
 
     /** The keys with staged changes other than postponed removals. */
-    private final Set<Key> written = new HashSet<>();
+    private final SequencedSet<Key> written = new LinkedHashSet<>();
 
     /** The announcements of the changes that were made, of which the first {@link #committedChanges} are durable. */
     private final List<Announcement> changes = new ArrayList<>();
@@ -37,6 +37,10 @@ final class UncommittedChanges {
     /** Lets the program have several parts from now on. No change may be staged. */
     void allowParts() {
         staged = new StagedWrites(false);
+    }
+
+    List<Key> writtenKeys() {
+        return List.copyOf(written);
     }
 
     StagedWrites staged() {
