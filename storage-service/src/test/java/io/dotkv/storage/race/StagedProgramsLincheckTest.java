@@ -7,9 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.commands.LatchRequest;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.verbs.PendingPop;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.collections.PopRow;
 import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.HomeCall;
 import java.util.List;
@@ -54,6 +56,24 @@ class StagedProgramsLincheckTest {
                         .containsOnly(expected);
             });
         });
+    }
+
+    @Test
+    void theNoticeOfASecondReplicaFindsAProgramThatBeginsAtAPendingPop() {
+        RacedStorage storage = new RacedStorage();
+        Bytes token = Bytes.wrap(new byte[PopRow.TOKEN_BYTES]);
+        storage.await(storage.send(command("rpush", KEY, "job"), PendingPop.take(token, command("lpop", KEY, "1"))));
+        Delta first = Objects.requireNonNull(storage.await(storage.sendInProgram(command("del", KEY)))
+                .getFirst()
+                .delta());
+        assertThat(first.key()).isEqualTo(new PopRow(token, KEY).key());
+        storage.await(storage.sendInProgram(command("set", KEY, "first")));
+        storage.await(storage.commit(first, true));
+        storage.await(storage.sendInProgram(RELEASE));
+
+        storage.await(storage.replicated(first));
+
+        assertThat(storage.replyTo(storage.send(command("getset", KEY, "later")))).isEqualTo(FIRST);
     }
 
     @Test

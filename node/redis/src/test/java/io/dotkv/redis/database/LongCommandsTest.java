@@ -69,6 +69,29 @@ class LongCommandsTest {
         client.expect("LLEN q > 15000");
     }
 
+    /** The second commit is the last, and has the delete of the source. */
+    @Test
+    void aLargeRenameRepeatsTheWritesOfAnUndoneCommit() {
+        client.call("RPUSH q" + many(at -> at + "x".repeat(300)));
+        int before = redis.commits();
+        redis.undoCommitAfter(1);
+
+        client.expect("RENAME q r > OK\nEXISTS q > 0\nLLEN r > " + MANY);
+        assertThat(redis.commits() - before).isEqualTo(3);
+        assertThat(client.call("LINDEX r -1")).startsWith((MANY - 1) + "x");
+    }
+
+    @Test
+    void aPopWhoseStepPicksOtherMembersTheSecondTimeLosesNone() {
+        client.call("SADD s" + many(at -> "m" + at));
+        redis.undoCommitAfter(1);
+
+        client.send("SPOP s " + (MANY - 1));
+
+        assertThat(((Reply.Items) client.reply()).items()).hasSize(1_000);
+        client.expect("SCARD s > " + (MANY - 1_000));
+    }
+
     @Test
     void afterAFaultTheErrorTellsWhetherAnythingStays() {
         redis.loseCommands(step -> step.verb().equals(Verbs.RPUSH) && (names(step, "a0") || names(step, "b2500")));

@@ -141,13 +141,13 @@ class ProgramReceiptsTest {
     }
 
     @Test
-    void aLongCommandRunsAgainOnlyIfItsFirstStepWasUndone() {
+    void aLongCommandTakesEffectOnceWhicheverStepIsUndone() {
         String push = "RPUSH list" + " x".repeat(17_000);
         redis.undoCommitAfter(0);
         assertThat(client.call(push)).isEqualTo("17000");
 
         redis.undoCommitAfter(1);
-        assertThat(client.call(push)).startsWith("-UNKNOWN");
+        assertThat(client.call(push)).isEqualTo("34000");
     }
 
     @ParameterizedTest
