@@ -190,6 +190,18 @@ class NextHomeTest {
         assertThat(run("n1", "LLEN q")).isEqualTo(length);
     }
 
+    @ParameterizedTest
+    @CsvSource({"n1, 1", "n2, 1", "n2, 2", "n3, 150"})
+    void aDeleteOfTheClientApiKeepsAPopFromBeingUndone(String node, int jobs) {
+        start(SimulatedCluster.of(3), "n3");
+        run("n1", "LPUSH q " + String.join(" ", JOBS.subList(0, jobs)));
+        popWithoutSending("n1");
+        c.node(node).delete("q");
+        c.node("n1").kill();
+        c.pass(20 * SECOND);
+        assertThat(run("n2", "LLEN q")).isEqualTo("0");
+    }
+
     @Test
     void aDeleteEndsPendingPopsInOtherRegionsToo() {
         start(SimulatedCluster.ofRegions("eu=3,us=1"), "eu1");

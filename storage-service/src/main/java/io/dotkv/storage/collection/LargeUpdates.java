@@ -45,9 +45,13 @@ public final class LargeUpdates {
         return ElementRows.mayOwn(key) && update.steps().stream().anyMatch(step -> step.element() != null);
     }
 
-    /** Deletes everything under a key. */
-    public Delta delete(Key key, Row before, Origin origin, OwnAttempt attempt) {
-        KeyWrite write = begin(key, before, origin, attempt);
+    /** Deletes everything under a key. Returns null, and stages nothing, if it has no element rows or pending pops. */
+    public @Nullable Delta delete(Key key, Row before, Origin origin, OwnAttempt attempt) {
+        PopChanges pops = PopChanges.ofDelete(ports, key);
+        if (pops.areNone() && !LargeCollections.hasHead(before)) {
+            return null;
+        }
+        KeyWrite write = pops.addTo(begin(key, before, origin, attempt));
         write.clearAll();
         write.inline().remove(_ -> true);
         return write.stage(origin.requestId);

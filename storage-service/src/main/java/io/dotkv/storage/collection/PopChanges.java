@@ -31,7 +31,7 @@ record PopChanges(SequencedMap<Key, Row> records, Consumer<RowEdit> change) {
         if (rows.isEmpty()) {
             return NONE;
         } else if (PendingPop.areDeletedBy(command, edit)) {
-            return new PopChanges(withLeaf(ports, rows, _ -> true), PopChanges::remove);
+            return ofDelete(ports, command.key());
         } else if (edit.expiry().isEmpty() || PendingPop.isEndedBy(command)) {
             return NONE;
         }
@@ -39,6 +39,11 @@ record PopChanges(SequencedMap<Key, Row> records, Consumer<RowEdit> change) {
         return new PopChanges(
                 withLeaf(ports, rows, leaf -> !leaf.isExpiredAt(nowMillis) && leaf.expiresMillis() != millis),
                 row -> row.renew(millis));
+    }
+
+    static PopChanges ofDelete(CollectionPorts ports, Key key) {
+        Set<Key> rows = ports.rows().staging().pops().rowsOf(key);
+        return rows.isEmpty() ? NONE : new PopChanges(withLeaf(ports, rows, _ -> true), PopChanges::remove);
     }
 
     private static SequencedMap<Key, Row> withLeaf(CollectionPorts ports, Set<Key> keys, Predicate<Leaf> test) {

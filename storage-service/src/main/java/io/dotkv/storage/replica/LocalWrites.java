@@ -15,7 +15,6 @@ import io.dotkv.kernel.Row;
 import io.dotkv.kernel.VersionVector;
 import io.dotkv.kernel.types.Draft;
 import io.dotkv.kernel.types.ImpossibleChangeException;
-import io.dotkv.kernel.types.LargeCollections;
 import io.dotkv.kernel.types.PlainValue;
 import io.dotkv.kernel.types.Update;
 import io.dotkv.storage.api.KeyLimits;
@@ -199,8 +198,7 @@ public final class LocalWrites {
         Row before = rows.row(key);
         OwnAttempt attempt = attemptOf(mutation, origin.ranking());
         Delta delta = switch (mutation) {
-            case Mutation.Replace<DotSet> _ ->
-                LargeCollections.hasHead(before) ? large.delete(key, before, origin, attempt) : null;
+            case Mutation.Replace<DotSet> _ -> large.delete(key, before, origin, attempt);
             case Mutation.Typed<DotSet>(Update update) -> large.update(key, before, update, origin, attempt);
         };
         return delta == null ? null : StampedWrite.of(delta, before.liveAt(origin.nowMillis()), rows.row(key));
