@@ -6,7 +6,6 @@ import (
 	"net"
 	"os"
 	"path/filepath"
-	"strings"
 	"sync"
 )
 
@@ -80,19 +79,15 @@ func (n *network) serve(relay net.Listener, slot, port int) {
 
 func (n *network) connect(in *net.TCPConn, slot, port int) {
 	defer in.Close()
-	caller := -1
-	// The kernel's table can skip a row while it changes.
-	for try := 0; caller < 0 && try < 3; try++ {
-		caller = n.callerOf(in)
-	}
-	if caller < 0 {
-		return
-	}
 	out, err := net.Dial("tcp", address(port))
 	if err != nil {
 		return
 	}
 	defer out.Close()
+	caller := n.callerOf(in)
+	if caller < 0 {
+		return
+	}
 	l := link{caller, slot, in, out.(*net.TCPConn)}
 	n.Lock()
 	n.links[l] = true
@@ -130,16 +125,9 @@ func (n *network) copy(source, target *net.TCPConn, f flow) {
 
 // callerOf finds the node that has the other end of a connection, or returns -1. All call from the same address.
 func (n *network) callerOf(in net.Conn) int {
-	port := func(a net.Addr) string { return fmt.Sprintf(":%04X", a.(*net.TCPAddr).Port) }
-	from, to := port(in.RemoteAddr()), port(in.LocalAddr())
-	sockets := map[string]bool{}
-	for _, table := range []string{"/proc/net/tcp", "/proc/net/tcp6"} {
-		text, _ := os.ReadFile(table)
-		for line := range strings.Lines(string(text)) {
-			if row := strings.Fields(line); len(row) > 9 && strings.HasSuffix(row[1], from) && strings.HasSuffix(row[2], to) {
-				sockets["socket:["+row[9]+"]"] = true
-			}
-		}
+	socket := otherEnd(in)
+	if socket == "" {
+		return -1
 	}
 	n.Lock()
 	pids := maps.Clone(n.pids)
@@ -147,7 +135,7 @@ func (n *network) callerOf(in net.Conn) int {
 	for slot, pid := range pids {
 		files, _ := filepath.Glob(fmt.Sprintf("/proc/%d/fd/*", pid))
 		for _, file := range files {
-			if target, _ := os.Readlink(file); sockets[target] {
+			if target, _ := os.Readlink(file); target == socket {
 				return slot
 			}
 		}
