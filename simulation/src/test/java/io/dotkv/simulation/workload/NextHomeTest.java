@@ -1,5 +1,6 @@
 package io.dotkv.simulation.workload;
 
+import io.dotkv.kernel.Leaf;
 import static io.dotkv.simulation.SimulatedCluster.MILLI;
 import static io.dotkv.simulation.SimulatedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -126,14 +127,37 @@ class NextHomeTest {
     }
 
     @Test
-    void withClocksThatAgreeAReadOfAnExpiredKeyWritesNothing() {
+    void withClocksThatAgreeAListingWritesNothingAndReadsWriteOnce() {
         start(SimulatedCluster.of(3), "n3");
         run("n1", "SET a 1 PX 100");
         c.pass(200 * MILLI);
 
-        assertThat(run("n1", "GET a")).isEqualTo(PipelineAnswer.NIL);
-
+        assertThat(run("n1", "KEYS a")).isNotEqualTo("a");
         assertThat(c.node("n1").row("a").leaves()).hasSize(1);
+
+        assertThat(run("n1", "GET a")).isEqualTo(PipelineAnswer.NIL);
+        c.pass(200 * MILLI);
+        List<Leaf> marked = c.node("n1").row("a").leaves();
+        assertThat(run("n1", "GET a")).isEqualTo(PipelineAnswer.NIL);
+        c.pass(200 * MILLI);
+        assertThat(c.node("n1").row("a").leaves()).hasSize(2).isEqualTo(marked);
+    }
+
+    @Test
+    void whatWasShownAsExpiredStaysSoWhenTheClocksAreSetBack() {
+        start(SimulatedCluster.of(3), "n3");
+        run("n1", "SET a 1 PX 100;HSETEX h PX 100 FIELDS 1 f 1");
+        c.pass(2 * SECOND);
+        assertThat(run("n2", "EXISTS a h")).isEqualTo("0");
+
+        c.nodes().forEach(node -> node.machine().clock().jump(-3_600_000));
+
+        assertThat(run("n2", "EXISTS a h")).isEqualTo("0");
+        c.node("n1").kill();
+        c.pass(3 * SECOND);
+        assertThat(run("n2", "EXISTS a h")).isEqualTo("0");
+        assertThat(run("n2", "SET a 2 NX EX 10;GETDEL a")).isEqualTo("2");
+        c.nodes().forEach(node -> node.machine().clock().jump(3_600_000));
     }
 
     @Test

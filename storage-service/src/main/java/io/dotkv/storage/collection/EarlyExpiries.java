@@ -14,9 +14,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a command finds expired in its key, while the clock of another replica may not have reached that expiry. The
- * next home would show it again, so even a read writes an {@linkplain EndMarks end mark}. With clocks that agree, that
- * concerns only the first milliseconds after an expiry.
+ * What a command finds expired in its key, and no {@linkplain EndMarks end mark} has ended yet. A home whose clock is
+ * behind, or is set back, would show it again. So even a read writes that mark, once.
  *
  * @param keyMillis the last such expiry in the row of the key that no mark has ended yet; 0 for none
  * @param fieldMillis the same for the fields
@@ -32,7 +31,13 @@ public record EarlyExpiries(long keyMillis, long fieldMillis, List<Bytes> rewrit
      * @param reachedMillis gives a wall time that all of them have reached
      * @param mayWrite whether the command has passed the holders of its key as a write
      */
-    public record OtherHomes(LongSupplier reachedMillis, boolean mayWrite) {}
+    public record OtherHomes(LongSupplier reachedMillis, boolean mayWrite, boolean isListing) {
+
+        /** The expiries after this time need a mark. A listing meets all keys, so it relies on the clocks. */
+        long marksSinceMillis() {
+            return isListing ? reachedMillis.getAsLong() : 0;
+        }
+    }
 
     /** A read has to run again as a write. It has changed nothing. */
     public static final class MustWriteException extends RuntimeException {
@@ -41,19 +46,19 @@ public record EarlyExpiries(long keyMillis, long fieldMillis, List<Bytes> rewrit
         }
     }
 
-    /** @param peerMillis gives a wall time that all possible homes have reached. It is rarely called */
-    public static boolean areIn(Row row, long nowMillis, LongSupplier peerMillis) {
-        return lastIn(row, nowMillis, peerMillis) != 0;
+    /** Whether a read of this row of a key has to write a mark. */
+    public static boolean areIn(Row row, long nowMillis) {
+        return lastIn(row, nowMillis, () -> 0) != 0;
     }
 
-    private static long lastIn(Row row, long nowMillis, LongSupplier peerMillis) {
+    private static long lastIn(Row row, long nowMillis, LongSupplier sinceMillis) {
         boolean hasExpired = false;
         for (int at = 0; at < row.leaves().size(); at++) {
             hasExpired |= row.leaves().get(at).isExpiredAt(nowMillis);
         }
         long last = 0;
         if (hasExpired) {
-            for (Leaf leaf : row.liveAt(peerMillis.getAsLong()).leaves()) {
+            for (Leaf leaf : row.liveAt(sinceMillis.getAsLong()).leaves()) {
                 if (leaf.isExpiredAt(nowMillis) && EndMarks.mayEnd(leaf, row)) {
                     last = Math.max(last, leaf.expiresMillis());
                 }
@@ -73,7 +78,7 @@ public record EarlyExpiries(long keyMillis, long fieldMillis, List<Bytes> rewrit
             return NONE;
         }
         LongSupplier reached = homes == null ? state::nowMillis : homes.reachedMillis;
-        long keyMillis = homes == null ? 0 : lastIn(state.row(), state.nowMillis(), reached);
+        long keyMillis = homes == null ? 0 : lastIn(state.row(), state.nowMillis(), homes::marksSinceMillis);
         LargeCollection hash = LargeCollections.hasHead(state.row())
                         && Iterables.any(state.live(), leaf -> LargeCollections.headOf(leaf) == Kind.HASH)
                 ? state.collection(Kind.HASH).rows()
@@ -83,7 +88,7 @@ public record EarlyExpiries(long keyMillis, long fieldMillis, List<Bytes> rewrit
             long reachedMillis = Math.min(reached.getAsLong(), state.nowMillis());
             early = new EarlyExpiries(
                     keyMillis,
-                    hash.lastUnmarkedAfter(reachedMillis),
+                    homes == null ? 0 : hash.lastUnmarkedAfter(homes.marksSinceMillis()),
                     edit.elements().sequencedKeySet().stream()
                             .filter(name -> edit.kind() == Kind.HASH && hash.hasEndedEarly(name, reachedMillis))
                             .toList());

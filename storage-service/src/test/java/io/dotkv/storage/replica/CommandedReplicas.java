@@ -110,7 +110,7 @@ final class CommandedReplicas {
                                 true,
                                 aheadMillis == 0
                                         ? null
-                                        : new EarlyExpiries.OtherHomes(() -> wallMillis - aheadMillis, true)));
+                                        : new EarlyExpiries.OtherHomes(() -> wallMillis - aheadMillis, true, false)));
         if (execution.delta() != null) {
             host.write();
             changes.add(execution);

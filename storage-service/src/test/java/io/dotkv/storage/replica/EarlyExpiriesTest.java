@@ -106,13 +106,13 @@ class EarlyExpiriesTest {
     }
 
     @Test
-    void aReadSparesWhatHasExpiredAtAllHomesSoThatALateRenewalStillCounts() {
+    void aLateRenewalStillCountsAfterAReadOfWhatHasExpiredAtAllHomes() {
         run(home, "set a px 500");
         replicas.runUnheard(next, CommandedReplicas.commandOf("persist"), new CommandId(0, 1));
         replicas.aheadMillis = 2;
         replicas.wallMillis += 600;
 
-        assertThat(run(home, "get").delta()).isNull();
+        assertThat(run(home, "get").reply()).isEqualTo(Reply.NIL);
 
         replicas.pullAll();
         assertThat(replicas.agreed("get")).containsExactly("a");

@@ -318,7 +318,7 @@ public final class CommandCalls {
             return row.leaves().size() > CommandRunner.SMALL_LEAVES
                             || LargeCollections.hasHead(row)
                             || (request.mode().isBatched()
-                                    && EarlyExpiries.areIn(row, nowMillis, () -> CommandSteps.reachedMillis(found)))
+                                    && EarlyExpiries.areIn(row, nowMillis))
                             || found.replica().knowsNothing()
                             || found.replica().retries().wasRetried(key)
                             || holders.blocker(holds, key, Holders.Access.QUICK_READ) != null
