@@ -274,7 +274,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
         CallTicket ticket = call.mode().isBatched()
                         && targets.needsTicket(call.node())
                         && Iterables.any(requests, KeyRequest::writes)
-                ? tickets.next(topology)
+                ? tickets.next(topology, call.mode().epoch())
                 : null;
         isFromReceipt = false;
         Requests.Execute request = new Requests.Execute(

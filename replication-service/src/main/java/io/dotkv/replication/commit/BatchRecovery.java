@@ -1,5 +1,6 @@
 package io.dotkv.replication.commit;
 
+import java.util.ArrayList;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Iterables;
@@ -182,7 +183,7 @@ final class BatchRecovery {
                 plan.kept(),
                 plan.doubtful().stream()
                         .flatMap(batch -> Stream.ofNullable(batch.firstWrite()))
-                        .toList(),
+                        .toList(), !opening.isEmpty(),
                 calls.deadlineNanos());
         long untilNanos = calls.clock().monotonicNanos() + (opening.isEmpty() ? 0 : RECEIPTS_NANOS);
         return calls.ask(
@@ -200,26 +201,31 @@ final class BatchRecovery {
                 && Iterables.any(promise.held(), held -> held.header().id().equals(id));
     }
 
-    /** Brings a member the kept batches that it lacks. If that fails, the member refuses the next step. */
+    /**
+     * Brings a member the kept batches that it lacks. If that fails, the member refuses the next step. A large batch
+     * has to arrive before the next one is fetched, which bounds the memory.
+     */
     private CompletionStage<?> restore(int member, List<BatchId> kept) {
         Term proposed = term;
         long deadlineNanos = calls.deadlineNanos();
-        return CompletableFuture.allOf(kept.stream()
-                .filter(id -> !holds(member, id))
-                .map(id -> calls.call(
-                                holds(own, id) ? own : Iterables.find(promises.keySet(), other -> holds(other, id)),
-                                new BatchCall.Fetch(id, deadlineNanos))
-                        .thenCompose(fetched ->
-                                fetched instanceof Outcome.Done<Optional<CommandBatch>>(var batch) && batch.isPresent()
-                                        ? calls.call(
-                                                member,
-                                                new BatchCall.Restore(
-                                                        topology.placement(),
-                                                        batch.get().in(proposed),
-                                                        deadlineNanos))
-                                        : CompletableFuture.completedFuture(Outcome.done(false)))
-                        .toCompletableFuture())
-                .toArray(CompletableFuture<?>[]::new));
+        CompletableFuture<?> mayFetch = CompletableFuture.completedFuture(true);
+        List<CompletableFuture<?>> restored = new ArrayList<>();
+        for (BatchId id : Iterables.filter(kept, each -> !holds(member, each))) {
+            int holder = holds(own, id) ? own : Iterables.find(promises.keySet(), other -> holds(other, id));
+            CompletableFuture<Boolean> isSmall = new CompletableFuture<>();
+            restored.add(mayFetch.thenCompose(_ -> calls.call(holder, new BatchCall.Fetch(id, deadlineNanos)))
+                    .thenComposeAsync(fetched -> {
+                        if (!(fetched instanceof Outcome.Done<Optional<CommandBatch>>(var batch)) || batch.isEmpty()) {
+                            return CompletableFuture.completedFuture(Outcome.done(false));
+                        } else if (!batch.get().isLarge()) {
+                            isSmall.complete(true);
+                        }
+                        return calls.call(
+                                member, new BatchCall.Restore(topology.placement(), batch.get().in(proposed), deadlineNanos));
+                    }, calls.scheduler()::execute));
+            mayFetch = CompletableFuture.anyOf(isSmall, restored.getLast());
+        }
+        return CompletableFuture.allOf(restored.toArray(CompletableFuture<?>[]::new));
     }
 
     private CompletionStage<Boolean> commit(RecoveryPlan plan, SortedMap<Integer, BatchCall.Accepted> accepted) {

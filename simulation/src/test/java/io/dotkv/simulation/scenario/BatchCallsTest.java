@@ -199,7 +199,7 @@ class BatchCallsTest {
                 new Term(1, 3),
                 ImmutableSortedSet.of(c.partitionOf("k")),
                 List.of(new BatchId(new Actor(1, 1), 1)),
-                List.of(),
+                List.of(), false,
                 0);
 
         assertThat(call("n2", accept)).isInstanceOf(Outcome.Refused.class);
@@ -325,4 +325,6 @@ class BatchCallsTest {
     private ProgramClient client(String node) {
         return new ProgramClient(c.node(node), UnaryOperator.identity());
     }
+
+
 }

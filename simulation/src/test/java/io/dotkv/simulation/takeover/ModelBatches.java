@@ -281,7 +281,7 @@ final class ModelBatches implements BatchAcceptor.Changes {
         return storage.synced(new BatchCall.Accepted(
                 storage.fenceOf(call.partitions()),
                 call.probes().stream().filter(this::knows).toList(),
-                world.has(BrokenRule.TAKES_OVER_NO_RECEIPTS) ? List.of() : receipts.all(),
+                !call.wantsReceipts() || world.has(BrokenRule.TAKES_OVER_NO_RECEIPTS) ? List.of() : receipts.all(),
                 world.has(BrokenRule.DENIES_FORGOTTEN_RECEIPTS) ? 0 : since));
     }
 

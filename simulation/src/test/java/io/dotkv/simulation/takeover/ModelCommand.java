@@ -62,7 +62,7 @@ final class ModelCommand {
         List<Ledger.Cell> used = cells.stream()
                 .filter(cell -> home.equals(homes.usable(topology, cell.partition())))
                 .toList();
-        CallTicket ticket = writes && !home.isOwn() ? homes.tickets().next(topology) : null;
+        CallTicket ticket = writes && !home.isOwn() ? homes.tickets().next(topology, homes.epochOf(used.getFirst().partition())) : null;
         ModelHome.Call call = new ModelHome.Call(
                 number,
                 used,

@@ -1,5 +1,6 @@
 package io.dotkv.simulation.unbatched;
 
+import org.junit.jupiter.api.Test;
 import static io.dotkv.simulation.SimulatedCluster.MILLI;
 import static io.dotkv.simulation.SimulatedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -73,6 +74,21 @@ class FirstBatchesTest {
                         .mapToObj(Reply::of)
                         .toList());
         c.close();
+    }
+
+    @Test
+    void aSlowScriptNeedsNoTermBeforeThen() {
+        try (SimulatedCluster c = SimulatedCluster.of(SimulatedCluster.Setup.of(3).with(new Format7()))) {
+            c.commanded("k");
+            ProgramClient client = new ProgramClient(c.node("n1"), UnaryOperator.identity());
+
+            var script = client.script(
+                    List.of("k"),
+                    keyspace -> ProgramClient.call(keyspace, List.of("incr k"))
+                            .thenCompose(reply -> client.after(1_800 * MILLI, reply)));
+
+            assertThat(c.await(script)).isEqualTo(Reply.of(1));
+        }
     }
 
     private void draw(Supplier<CompletionStage<Reply>> increment) {

@@ -106,13 +106,14 @@ public sealed interface BatchCall<R> extends StorageCall.Timed<R> {
      * still held. The storage refuses the call if it lacks one of them.
      *
      * @param probes the first writes of the tentative batches that are not kept
+     * @param wantsReceipts whether the answer has the receipts of the storage
      */
     record Accept(
             long placement,
             Term term,
             SortedSet<PartitionId> partitions,
             List<BatchId> kept,
-            List<KeyDot> probes,
+            List<KeyDot> probes, boolean wantsReceipts,
             long deadlineNanos)
             implements BatchCall<Accepted> {}
 

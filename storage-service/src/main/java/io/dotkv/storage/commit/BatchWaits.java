@@ -155,14 +155,16 @@ public final class BatchWaits {
 
     /** Completes on the timer, because the ends can complete under the lock of the batches. */
     private CompletionStage<Boolean> await(List<CompletableFuture<Boolean>> ends, long nanos) {
+        CompletableFuture<Boolean> isOver = new CompletableFuture<>();
         CompletableFuture<Boolean> all = CompletableFuture.completedFuture(true);
         for (CompletableFuture<Boolean> end : ends) {
-            all = all.thenCombine(end, Boolean::logicalAnd);
+            // A batch can stay for as long as a cut lasts. With anyOf, a wait that is over leaves nothing at its end.
+            all = all.thenCombine(CompletableFuture.anyOf(end, isOver), (so, ended) -> so && ended.equals(true));
         }
         if (all.isDone()) {
             return all;
         }
-        CompletableFuture<Boolean> isOver = new CompletableFuture<>();
+        
         Scheduler.Cancellable alarm = ports.timer().schedule(() -> isOver.complete(false), Math.max(0, nanos));
         var _ = all.thenAccept(haveEnded -> {
             alarm.cancel();

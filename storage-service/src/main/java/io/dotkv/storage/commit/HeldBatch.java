@@ -12,7 +12,10 @@ final class HeldBatch {
 
     final RecordSlots slots;
     final int slot;
+    
+    /** Its share of the room for batches. An own batch has none, because its programs have their own limit. */
     final long bytes;
+
     final long takenNanos;
     /** Null unless this process has sealed the batch. */
     final @Nullable TentativeBatch own;
@@ -34,6 +37,9 @@ final class HeldBatch {
     /** Counts the batches of the storage in the order in which their rows were written. */
     long writeNumber = UNWRITTEN;
 
+    /** Whether the only attempt to apply an own batch has failed. Pulls then bring its rows. */
+    boolean hasFailed;
+
     boolean isLoaded;
     boolean isStored;
     boolean isStable;
@@ -43,7 +49,7 @@ final class HeldBatch {
         this.slots = slots;
         this.takenNanos = nowNanos;
         this.batch = batch;
-        this.bytes = batch.weightBytes();
+        this.bytes = own == null ? batch.weightBytes() : 0;
         this.slot = slot;
         this.own = own;
         this.sinceNanos = nowNanos;

@@ -170,7 +170,7 @@ public final class HeldBatches {
     /** Removes a batch that need not be held any more, as soon as its rows are not being written. */
     private void end(HeldBatch held) {
         held.isStable = true;
-        if (held.applying == null || held.writeNumber != HeldBatch.UNWRITTEN) {
+        if (held.applying == null || held.hasFailed || held.writeNumber != HeldBatch.UNWRITTEN) {
             remove(held);
         }
     }
@@ -199,6 +199,9 @@ public final class HeldBatches {
             add(held);
         } else if (held.gone.isDone()) {
             held.gone = new CompletableFuture<>();
+        } else if (held.applying != null && held.batch.header().equals(batch.header())) {
+            // The batch may end, and another shard may use its slot, before this shard writes.
+            return;
         }
         held.batch = batch;
         shard.alsoPut(held.slots.keyOf(held.slot), batch.encode().array());
@@ -310,7 +313,9 @@ public final class HeldBatches {
                 held.writeNumber = ++written;
             } else if (held.own == null) {
                 held.applying = null;
-            }
+            } else {
+ held.hasFailed = true;
+}
             if (held.isStable) {
                 remove(held);
             }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReceiptTable {
     private static final int ENTRY_BYTES = 160;
-    private static final int MAX_SENDERS = 4_096;
+    private static final int MAX_SENDERS = 16_384;
 
     private final long maxBytes;
     /** The sender whose last receipt is the oldest comes first. */
@@ -31,6 +31,7 @@ public final class ReceiptTable {
     private static final class OfSender {
         final TreeMap<Long, CallReceipt> byNumber = new TreeMap<>();
         long floor;
+ long bytes;
     }
 
     public ReceiptTable(long maxBytes) {
@@ -43,6 +44,7 @@ public final class ReceiptTable {
         senders.putLast(ticket.sender(), sender);
         if (sender.byNumber.putIfAbsent(ticket.number(), receipt) == null) {
             bytes += weightOf(receipt);
+ sender.bytes += weightOf(receipt);
         }
         raise(sender, ticket.floor());
         if (senders.size() > MAX_SENDERS) {
@@ -51,7 +53,7 @@ public final class ReceiptTable {
         while (bytes > maxBytes) {
             // A slow call holds back the floor of its sender, whose other receipts then fill the table.
             dropOldest(
-                    Collections.max(senders.sequencedValues(), Comparator.comparingInt(each -> each.byNumber.size())));
+                    Collections.max(senders.sequencedValues(), Comparator.comparingLong(each -> each.bytes)));
         }
     }
 
@@ -62,7 +64,9 @@ public final class ReceiptTable {
     private void raise(OfSender sender, long floor) {
         sender.floor = Math.max(sender.floor, floor);
         while (!sender.byNumber.isEmpty() && sender.byNumber.firstKey() < sender.floor) {
-            bytes -= weightOf(sender.byNumber.pollFirstEntry().getValue());
+            long freed = weightOf(sender.byNumber.pollFirstEntry().getValue());
+ bytes -= freed;
+ sender.bytes -= freed;
         }
     }
 

@@ -111,7 +111,7 @@ class BatchesOnTheWireTest {
         wire.cross(new BatchCall.Fetch(ID, deadline), Optional.empty());
         wire.cross(new BatchCall.Restore(7, BATCH, deadline), true);
         wire.cross(
-                new BatchCall.Accept(7, TERM, TERMS.keySet(), List.of(ID), List.of(WRITE), deadline),
+                new BatchCall.Accept(7, TERM, TERMS.keySet(), List.of(ID), List.of(WRITE), true, deadline),
                 new BatchCall.Accepted(12, List.of(WRITE), RECEIPTS, Long.MAX_VALUE));
         wire.cross(new BatchCall.NoteFull(new PartitionId(0), deadline), true);
         wire.cross(new BatchCall.Undo(List.of(ID, EARLIER), deadline), true);

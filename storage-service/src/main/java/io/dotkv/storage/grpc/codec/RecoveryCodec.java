@@ -62,7 +62,7 @@ final class RecoveryCodec {
                 .setTerm(BatchCodec.encode(call.term()))
                 .addAllPartitions(StorageRequestCodec.numbers(call.partitions()))
                 .addAllKept(Lists.transform(call.kept(), BatchCodec::encode))
-                .addAllProbes(Lists.transform(call.probes(), BatchCodec::encode))
+                .addAllProbes(Lists.transform(call.probes(), BatchCodec::encode)).setWantsReceipts(call.wantsReceipts())
                 .build();
     }
 
@@ -72,7 +72,7 @@ final class RecoveryCodec {
                 begun(call.getTerm()),
                 recovered(call.getPartitionsList()),
                 AlgebraCodec.decodeAll(call.getKeptList(), BatchCodec::decode),
-                AlgebraCodec.decodeAll(call.getProbesList(), BatchCodec::decode),
+                AlgebraCodec.decodeAll(call.getProbesList(), BatchCodec::decode), call.getWantsReceipts(),
                 deadlineNanos);
     }
 
