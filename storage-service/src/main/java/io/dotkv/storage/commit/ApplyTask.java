@@ -55,6 +55,11 @@ final class ApplyTask implements Task {
         return false;
     }
 
+ @Override
+ public boolean isRecorded() {
+ return true;
+}
+
     @Override
     public boolean awaitsWrite() {
         return isStaged;

@@ -88,6 +88,11 @@ final class OpenBatch {
         bytes += value.length;
     }
 
+    /** See {@link Engine.Batch#letLinger}. */
+    void letLinger() {
+        entries.letLinger();
+    }
+
     /** Has a promised write sync the engine even if it has no changes. */
     void syncEarlier() {
         isLogAhead = true;

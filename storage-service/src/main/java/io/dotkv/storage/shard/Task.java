@@ -38,6 +38,11 @@ public interface Task {
         return true;
     }
 
+    /** Whether a record on the disk has the change too, so that it need not even survive the end of the process. */
+    default boolean isRecorded() {
+        return false;
+    }
+
     /**
      * The key that the task is going to write, if other replicas can acknowledge that write before it is durable here.
      */

@@ -73,6 +73,11 @@ final class TracedTask implements Task {
         return task.needsSync();
     }
 
+ @Override
+ public boolean isRecorded() {
+ return task.isRecorded();
+}
+
     @Override
     public @Nullable Replica stage() {
         begin("shard compute");

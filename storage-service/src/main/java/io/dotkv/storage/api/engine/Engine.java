@@ -184,6 +184,7 @@ public interface Engine extends View, AutoCloseable {
         private long sizeBytes;
         private long freedBytes;
         private List<Integer> splits = List.of();
+ private boolean mayLinger;
 
         public Batch() {
             this(null);
@@ -191,6 +192,15 @@ public interface Engine extends View, AutoCloseable {
 
         private Batch(@Nullable Consumer<Changes> source) {
             this.source = source;
+        }
+
+        /** Without a sync, the batch may stay in memory until the next write or sync. So any crash can lose it. */
+        public void letLinger() {
+            mayLinger = true;
+        }
+
+        public boolean mayLinger() {
+            return mayLinger;
         }
 
         /**

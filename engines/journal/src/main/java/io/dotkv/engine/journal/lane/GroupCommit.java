@@ -20,6 +20,8 @@ final class GroupCommit {
     /** Batches are copied into one frame up to this size, which the journal can make durable with one write. */
     private static final int MAX_JOINED_BYTES = 512 << 10;
 
+    private static final int MAX_LINGERING_BYTES = 64 << 10;
+
     /** Appends a frame to the journal. It is called by one thread at a time. */
     interface Appender {
         void append(MemorySegment payload, boolean sync);
@@ -30,6 +32,7 @@ final class GroupCommit {
         final Condition turn = lock.newCondition();
         boolean sync;
         boolean isDone;
+ int lingeringBytes;
 
         @Nullable
         Throwable failure;
@@ -53,12 +56,41 @@ final class GroupCommit {
      * @param sync whether the batch and all before it are durable when this returns
      */
     void append(EncodedBatch batch, boolean sync) {
+        awaitGroup(batch, sync);
+    }
+
+    /**
+     * Leaves a small batch to the next group, and returns whether it has. An unsynced frame of its own would keep the
+     * journal from making the next frame durable with one write.
+     */
+    boolean linger(EncodedBatch batch) {
+        lock.lock();
+        try {
+            boolean fits = batch.length() <= MAX_LINGERING_BYTES - next.lingeringBytes;
+            if (fits) {
+                next.lingeringBytes += batch.length();
+                next.batches.add(batch.copy());
+            }
+            return fits;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Returns when the journal has all batches that linger. */
+    void drain() {
+        awaitGroup(null, false);
+    }
+
+    private void awaitGroup(@Nullable EncodedBatch batch, boolean sync) {
         Group group;
         boolean leads;
         lock.lock();
         try {
             group = next;
-            group.batches.add(batch);
+            if (batch != null) {
+group.batches.add(batch);
+}
             group.sync |= sync;
             while (isAppending && !group.isDone) {
                 group.turn.awaitUninterruptibly();

@@ -122,7 +122,9 @@ final class Lanes {
         held.forEach(Lane::lock);
         try {
             encoded.encode(batch);
-            commits.append(encoded, sync);
+            if (sync || !batch.mayLinger() || !commits.linger(encoded)) {
+commits.append(encoded, sync);
+}
             checkpoints.orFail(() -> {
                 tables.add(encoded, changed);
                 held.forEach(Lane::watchDeletions);
@@ -147,7 +149,8 @@ final class Lanes {
     }
 
     void sync() {
-        checkpoints.orFail(journal::sync);
+        commits.drain();
+checkpoints.orFail(journal::sync);
     }
 
     /** Asks the engine behind to free the space of a range, once it has all that was written until now. */
@@ -203,7 +206,8 @@ final class Lanes {
     private @Nullable Sealed seal() {
         // After a failure the tables may lack batches of the journal.
         checkpoints.checkSound();
-        long position = journal.position();
+        commits.drain();
+long position = journal.position();
         List<Runnable> reclaims = new ArrayList<>();
         lanes.forEach(lane -> lane.moveReclaimsTo(reclaims));
         if (position != sealedPosition || !reclaims.isEmpty()) {

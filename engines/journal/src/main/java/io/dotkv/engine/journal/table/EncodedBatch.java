@@ -39,8 +39,21 @@ public final class EncodedBatch {
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private final Encoder encoder = new Encoder();
-    private byte[] bytes = new byte[FIRST_BYTES];
+    private byte[] bytes;
     private int length;
+
+    public EncodedBatch() {
+        this(new byte[FIRST_BYTES], 0);
+    }
+
+    private EncodedBatch(byte[] bytes, int length) {
+        this.bytes = bytes;
+        this.length = length;
+    }
+
+    public EncodedBatch copy() {
+        return new EncodedBatch(Arrays.copyOf(bytes, length), length);
+    }
 
     /** Replaces its content. */
     public void encode(Engine.Batch batch) {

@@ -1,5 +1,6 @@
 package io.dotkv.engine.journal.lane;
 
+import io.dotkv.kernel.ports.SeededRandom;
 import static io.dotkv.engine.journal.lane.LaneRig.all;
 import static io.dotkv.engine.journal.lane.LaneRig.entry;
 import static io.dotkv.engine.journal.lane.LaneRig.key;
@@ -110,6 +111,26 @@ class LaneModelTest {
         });
     }
 
+    @Test
+    void aBatchThatLingersIsReadAtOnceAndReachesTheJournalWithTheNextSync() {
+        try (LaneRig rig = new LaneRig(new SeededRandom(1))) {
+            Engine engine = rig.open(1, 1 << 20);
+            for (int number = 0; number < 2; number++) {
+                engine.sync();
+                Engine.Batch batch = new Engine.Batch();
+                batch.put(key(0, 1, number), new byte[1]);
+                batch.letLinger();
+                engine.write(batch, false);
+            }
+            List<String> written = all(engine);
+
+            rig.kill();
+
+            assertThat(written).hasSize(2);
+            assertThat(all(rig.open(1, 1 << 20))).containsExactly(written.getFirst());
+        }
+    }
+
     private static void checkPrefix(Engine engine, List<Engine.Snapshot> possible) {
         assertThat(possible.stream().map(LaneRig::all)).contains(all(engine));
     }
@@ -148,6 +169,9 @@ class LaneModelTest {
 
     private static Engine.Batch draw(RandomSource random, int partition, boolean spansPartitions) {
         Engine.Batch batch = new Engine.Batch();
+ if (random.nextInt(3) == 0) {
+ batch.letLinger();
+}
         for (int change = random.nextInt(8); change >= 0; change--) {
             byte[] key = keyIn(random, spansPartitions ? random.nextInt(PARTITIONS) : partition);
             byte[] end = keyIn(random, spansPartitions && random.nextInt(4) == 0 ? random.nextInt(PARTITIONS) : key[1]);
