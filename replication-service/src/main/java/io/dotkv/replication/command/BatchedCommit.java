@@ -109,8 +109,9 @@ final class BatchedCommit extends RunningCoordination<Runnable> {
             askAgainOr(obstacle);
             return;
         }
-        CallTicket ticket =
-                program.targets().needsTicket(origin) ? homes.tickets().next(topology, epochs.get(epochs.firstKey())) : null;
+        CallTicket ticket = program.targets().needsTicket(origin)
+                ? homes.tickets().next(topology, epochs.get(epochs.firstKey()))
+                : null;
         List<CallReceipt> receipts = Stream.concat(
                         commit.receipts().stream().map(ProgramTicket.Answered::receipt),
                         Stream.ofNullable(ticket).map(own -> CallReceipt.answered(own, Bytes.EMPTY)))

@@ -143,7 +143,8 @@ public final class CommandRequests {
         if (!targets.usesBatches() || !targets.hasEpochs(partition) || targets.needsMoreThanBatch(partition)) {
             return Optional.empty();
         }
-        ProgramTicket ticket = new ProgramTicket(homes.tickets().next(topology, homes.epochOf(partition)), targets.region(), partition);
+        ProgramTicket ticket = new ProgramTicket(
+                homes.tickets().next(topology, homes.epochOf(partition)), targets.region(), partition);
         return Optional.of(new SearchableTicket(ticket, topology, homes, port));
     }
 

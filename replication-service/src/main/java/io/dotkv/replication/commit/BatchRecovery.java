@@ -1,6 +1,5 @@
 package io.dotkv.replication.commit;
 
-import java.util.ArrayList;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Iterables;
@@ -18,6 +17,7 @@ import io.dotkv.storage.api.CommandBatch;
 import io.dotkv.storage.api.HomeEpoch;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Term;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -183,7 +183,8 @@ final class BatchRecovery {
                 plan.kept(),
                 plan.doubtful().stream()
                         .flatMap(batch -> Stream.ofNullable(batch.firstWrite()))
-                        .toList(), !opening.isEmpty(),
+                        .toList(),
+                !opening.isEmpty(),
                 calls.deadlineNanos());
         long untilNanos = calls.clock().monotonicNanos() + (opening.isEmpty() ? 0 : RECEIPTS_NANOS);
         return calls.ask(
@@ -214,15 +215,22 @@ final class BatchRecovery {
             int holder = holds(own, id) ? own : Iterables.find(promises.keySet(), other -> holds(other, id));
             CompletableFuture<Boolean> isSmall = new CompletableFuture<>();
             restored.add(mayFetch.thenCompose(_ -> calls.call(holder, new BatchCall.Fetch(id, deadlineNanos)))
-                    .thenComposeAsync(fetched -> {
-                        if (!(fetched instanceof Outcome.Done<Optional<CommandBatch>>(var batch)) || batch.isEmpty()) {
-                            return CompletableFuture.completedFuture(Outcome.done(false));
-                        } else if (!batch.get().isLarge()) {
-                            isSmall.complete(true);
-                        }
-                        return calls.call(
-                                member, new BatchCall.Restore(topology.placement(), batch.get().in(proposed), deadlineNanos));
-                    }, calls.scheduler()::execute));
+                    .thenComposeAsync(
+                            fetched -> {
+                                if (!(fetched instanceof Outcome.Done<Optional<CommandBatch>>(var batch))
+                                        || batch.isEmpty()) {
+                                    return CompletableFuture.completedFuture(Outcome.done(false));
+                                } else if (!batch.get().isLarge()) {
+                                    isSmall.complete(true);
+                                }
+                                return calls.call(
+                                        member,
+                                        new BatchCall.Restore(
+                                                topology.placement(),
+                                                batch.get().in(proposed),
+                                                deadlineNanos));
+                            },
+                            calls.scheduler()::execute));
             mayFetch = CompletableFuture.anyOf(isSmall, restored.getLast());
         }
         return CompletableFuture.allOf(restored.toArray(CompletableFuture<?>[]::new));

@@ -1,11 +1,11 @@
 package io.dotkv.replication.route;
 
-import io.dotkv.storage.api.HomeEpoch;
-import java.util.stream.Stream;
-import java.util.List;
 import io.dotkv.storage.api.CallTicket;
+import io.dotkv.storage.api.HomeEpoch;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +32,10 @@ public final class CallTickets {
         int sender = epoch.home() % SENDERS;
         awaited.get(sender).add(++last);
         return new CallTicket(
-                firstSender + sender, last, awaited.get(sender).getFirst(), topology.agreement().state().version());
+                firstSender + sender,
+                last,
+                awaited.get(sender).getFirst(),
+                topology.agreement().state().version());
     }
 
     /** Nobody will ask for the receipt of this ticket any more. */

@@ -1,10 +1,11 @@
 package io.dotkv.replication.route;
 
-import io.dotkv.storage.api.CallTicket;
-import org.junit.jupiter.api.Test;
-import io.dotkv.storage.api.HomeEpoch;
-import io.dotkv.replication.PromisingCluster;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dotkv.replication.PromisingCluster;
+import io.dotkv.storage.api.CallTicket;
+import io.dotkv.storage.api.HomeEpoch;
+import org.junit.jupiter.api.Test;
 
 class CallTicketsTest {
     private final PromisingCluster c = new PromisingCluster();

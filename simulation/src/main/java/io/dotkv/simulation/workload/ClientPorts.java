@@ -82,7 +82,8 @@ public record ClientPorts(
                 node,
                 what,
                 timeoutNanos,
-                (_, deadlineNanos) -> call.apply(node, deadlineNanos - (node.clock().sleptNanos() - sleptNanos)),
+                (_, deadlineNanos) ->
+                        call.apply(node, deadlineNanos - (node.clock().sleptNanos() - sleptNanos)),
                 taker);
     }
 

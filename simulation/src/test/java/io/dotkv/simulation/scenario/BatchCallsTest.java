@@ -199,7 +199,8 @@ class BatchCallsTest {
                 new Term(1, 3),
                 ImmutableSortedSet.of(c.partitionOf("k")),
                 List.of(new BatchId(new Actor(1, 1), 1)),
-                List.of(), false,
+                List.of(),
+                false,
                 0);
 
         assertThat(call("n2", accept)).isInstanceOf(Outcome.Refused.class);
@@ -325,6 +326,4 @@ class BatchCallsTest {
     private ProgramClient client(String node) {
         return new ProgramClient(c.node(node), UnaryOperator.identity());
     }
-
-
 }

@@ -62,7 +62,9 @@ final class ModelCommand {
         List<Ledger.Cell> used = cells.stream()
                 .filter(cell -> home.equals(homes.usable(topology, cell.partition())))
                 .toList();
-        CallTicket ticket = writes && !home.isOwn() ? homes.tickets().next(topology, homes.epochOf(used.getFirst().partition())) : null;
+        CallTicket ticket = writes && !home.isOwn()
+                ? homes.tickets().next(topology, homes.epochOf(used.getFirst().partition()))
+                : null;
         ModelHome.Call call = new ModelHome.Call(
                 number,
                 used,

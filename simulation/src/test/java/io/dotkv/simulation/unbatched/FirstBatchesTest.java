@@ -1,6 +1,5 @@
 package io.dotkv.simulation.unbatched;
 
-import org.junit.jupiter.api.Test;
 import static io.dotkv.simulation.SimulatedCluster.MILLI;
 import static io.dotkv.simulation.SimulatedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -21,6 +20,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -78,7 +78,8 @@ class FirstBatchesTest {
 
     @Test
     void aSlowScriptNeedsNoTermBeforeThen() {
-        try (SimulatedCluster c = SimulatedCluster.of(SimulatedCluster.Setup.of(3).with(new Format7()))) {
+        try (SimulatedCluster c =
+                SimulatedCluster.of(SimulatedCluster.Setup.of(3).with(new Format7()))) {
             c.commanded("k");
             ProgramClient client = new ProgramClient(c.node("n1"), UnaryOperator.identity());
 

@@ -1,10 +1,10 @@
 package io.dotkv.simulation.workload;
 
-import io.dotkv.kernel.Leaf;
 import static io.dotkv.simulation.SimulatedCluster.MILLI;
 import static io.dotkv.simulation.SimulatedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.collections.PopRow;
 import io.dotkv.simulation.SimulatedCluster;
 import io.dotkv.simulation.machine.SimulatedDisk;

@@ -98,7 +98,8 @@ class ResumedCommandsTest {
                         .collect(Collectors.joining(" ")))
                 .toList();
         return sessions.run(c.node(node).machine(), new Pipeline(0, all, _ -> {}).requests())
-                .thenApply(replies -> String.join(" ", PipelineAnswer.of(replies).words()))
+                .thenApply(
+                        replies -> String.join(" ", PipelineAnswer.of(replies).words()))
                 .toCompletableFuture();
     }
 

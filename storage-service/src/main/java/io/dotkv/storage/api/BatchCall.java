@@ -113,7 +113,8 @@ public sealed interface BatchCall<R> extends StorageCall.Timed<R> {
             Term term,
             SortedSet<PartitionId> partitions,
             List<BatchId> kept,
-            List<KeyDot> probes, boolean wantsReceipts,
+            List<KeyDot> probes,
+            boolean wantsReceipts,
             long deadlineNanos)
             implements BatchCall<Accepted> {}
 

@@ -30,12 +30,13 @@ public record EarlyExpiries(long keyMillis, long fieldMillis, List<Bytes> rewrit
      *
      * @param reachedMillis gives a wall time that all of them have reached
      * @param mayWrite whether the command has passed the holders of its key as a write
+     * @param trustsClocks whether marks cost too much, because the command is part of a listing or a storage is full
      */
-    public record OtherHomes(LongSupplier reachedMillis, boolean mayWrite, boolean isListing) {
+    public record OtherHomes(LongSupplier reachedMillis, boolean mayWrite, boolean trustsClocks) {
 
-        /** The expiries after this time need a mark. A listing meets all keys, so it relies on the clocks. */
+        /** The expiries after this time need a mark. */
         long marksSinceMillis() {
-            return isListing ? reachedMillis.getAsLong() : 0;
+            return trustsClocks ? reachedMillis.getAsLong() : 0;
         }
     }
 

@@ -55,10 +55,10 @@ final class ApplyTask implements Task {
         return false;
     }
 
- @Override
- public boolean isRecorded() {
- return true;
-}
+    @Override
+    public boolean isRecorded() {
+        return true;
+    }
 
     @Override
     public boolean awaitsWrite() {

@@ -291,7 +291,8 @@ public final class BatchCalls {
                 .mapToLong(Replica::sinceVersion)
                 .max()
                 .orElse(Long.MAX_VALUE);
-        return new BatchCall.Accepted(ports.fenceOf(call.partitions()), known, call.wantsReceipts() ? held.receipts() : List.of(), since);
+        return new BatchCall.Accepted(
+                ports.fenceOf(call.partitions()), known, call.wantsReceipts() ? held.receipts() : List.of(), since);
     }
 
     private <T> CompletionStage<Outcome<T>> atAllShards(StorageState state, Function<Shard, Outcome<T>> body) {

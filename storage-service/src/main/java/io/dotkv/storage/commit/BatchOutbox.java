@@ -46,7 +46,7 @@ final class BatchOutbox {
         dismiss();
         synchronized (this) {
             taker = next;
- wasAsked = true;
+            wasAsked = true;
             isRemote = call.isRemote();
         }
         deliver(false);

@@ -164,7 +164,7 @@ public final class BatchWaits {
         if (all.isDone()) {
             return all;
         }
-        
+
         Scheduler.Cancellable alarm = ports.timer().schedule(() -> isOver.complete(false), Math.max(0, nanos));
         var _ = all.thenAccept(haveEnded -> {
             alarm.cancel();

@@ -12,7 +12,7 @@ final class HeldBatch {
 
     final RecordSlots slots;
     final int slot;
-    
+
     /** Its share of the room for batches. An own batch has none, because its programs have their own limit. */
     final long bytes;
 

@@ -314,8 +314,8 @@ public final class HeldBatches {
             } else if (held.own == null) {
                 held.applying = null;
             } else {
- held.hasFailed = true;
-}
+                held.hasFailed = true;
+            }
             if (held.isStable) {
                 remove(held);
             }

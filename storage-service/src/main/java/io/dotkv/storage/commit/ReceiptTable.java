@@ -31,7 +31,7 @@ public final class ReceiptTable {
     private static final class OfSender {
         final TreeMap<Long, CallReceipt> byNumber = new TreeMap<>();
         long floor;
- long bytes;
+        long bytes;
     }
 
     public ReceiptTable(long maxBytes) {
@@ -44,7 +44,7 @@ public final class ReceiptTable {
         senders.putLast(ticket.sender(), sender);
         if (sender.byNumber.putIfAbsent(ticket.number(), receipt) == null) {
             bytes += weightOf(receipt);
- sender.bytes += weightOf(receipt);
+            sender.bytes += weightOf(receipt);
         }
         raise(sender, ticket.floor());
         if (senders.size() > MAX_SENDERS) {
@@ -52,8 +52,7 @@ public final class ReceiptTable {
         }
         while (bytes > maxBytes) {
             // A slow call holds back the floor of its sender, whose other receipts then fill the table.
-            dropOldest(
-                    Collections.max(senders.sequencedValues(), Comparator.comparingLong(each -> each.bytes)));
+            dropOldest(Collections.max(senders.sequencedValues(), Comparator.comparingLong(each -> each.bytes)));
         }
     }
 
@@ -65,8 +64,8 @@ public final class ReceiptTable {
         sender.floor = Math.max(sender.floor, floor);
         while (!sender.byNumber.isEmpty() && sender.byNumber.firstKey() < sender.floor) {
             long freed = weightOf(sender.byNumber.pollFirstEntry().getValue());
- bytes -= freed;
- sender.bytes -= freed;
+            bytes -= freed;
+            sender.bytes -= freed;
         }
     }
 

@@ -459,9 +459,9 @@ public final class Shard {
     /** Writes what was computed, makes it durable, and answers. */
     public void commit() {
         if (syncs && !isAnyBegun(task -> !task.isRecorded()) && !begun.isEmpty()) {
- batch.letLinger();
-}
-try {
+            batch.letLinger();
+        }
+        try {
             batch.write(isAnyBegun(Task::needsSync));
         } catch (RuntimeException | Error e) {
             fail(e);

@@ -73,10 +73,10 @@ final class TracedTask implements Task {
         return task.needsSync();
     }
 
- @Override
- public boolean isRecorded() {
- return task.isRecorded();
-}
+    @Override
+    public boolean isRecorded() {
+        return task.isRecorded();
+    }
 
     @Override
     public @Nullable Replica stage() {

@@ -120,8 +120,8 @@ class SleepingMachineTest {
     void aProposalThatMayHaveWaitedThroughASleepIsNotSent() {
         sender.sleptNanos += HOUR;
         var step = new PaxosCall.Propose(1, 1, Transaction.READ, TransactionId.NONE, List.of());
-        var call = new PaxosCall(
-                1, KeySpace.KEYS.row(Bytes.utf8("k")), PartitionBallot.NONE, step, both.in(5 * SECOND));
+        var call =
+                new PaxosCall(1, KeySpace.KEYS.row(Bytes.utf8("k")), PartitionBallot.NONE, step, both.in(5 * SECOND));
 
         var answer = remote.call(new Requests.Paxos(call));
         both.time.runFor(300 * MILLI);

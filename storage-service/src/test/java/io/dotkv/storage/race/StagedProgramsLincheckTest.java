@@ -73,7 +73,8 @@ class StagedProgramsLincheckTest {
 
         storage.await(storage.replicated(first));
 
-        assertThat(storage.replyTo(storage.send(command("getset", KEY, "later")))).isEqualTo(FIRST);
+        assertThat(storage.replyTo(storage.send(command("getset", KEY, "later"))))
+                .isEqualTo(FIRST);
     }
 
     @Test

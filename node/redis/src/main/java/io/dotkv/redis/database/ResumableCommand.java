@@ -84,7 +84,8 @@ final class ResumableCommand {
     private void note(Command command) {
         if (isResumable) {
             used.add(command.key());
-            isResumable = used.size() <= MAX_KEYS && !NEVER_RESUMED.contains(command.verb().name());
+            isResumable = used.size() <= MAX_KEYS
+                    && !NEVER_RESUMED.contains(command.verb().name());
         }
     }
 
@@ -103,7 +104,8 @@ final class ResumableCommand {
     private CompletableFuture<?> prepareCheckpoint() {
         List<Key> keys = List.copyOf(used);
         return isResumable && keys.stream().allMatch(run::mayRead)
-                ? read(keys).thenAccept(now -> upcoming = now.versions.size() == keys.size() ? now : null)
+                ? read(keys)
+                        .thenAccept(now -> upcoming = now.versions.size() == keys.size() ? now : null)
                         .toCompletableFuture()
                 : CompletableFuture.completedFuture(true);
     }

@@ -184,7 +184,7 @@ public interface Engine extends View, AutoCloseable {
         private long sizeBytes;
         private long freedBytes;
         private List<Integer> splits = List.of();
- private boolean mayLinger;
+        private boolean mayLinger;
 
         public Batch() {
             this(null);

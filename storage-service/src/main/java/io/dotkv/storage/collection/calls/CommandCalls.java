@@ -317,8 +317,7 @@ public final class CommandCalls {
                     CommandSteps.instantOf(request, found.shard().clock().wallMillis(), 0);
             return row.leaves().size() > CommandRunner.SMALL_LEAVES
                             || LargeCollections.hasHead(row)
-                            || (request.mode().isBatched()
-                                    && EarlyExpiries.areIn(row, nowMillis))
+                            || (request.mode().isBatched() && EarlyExpiries.areIn(row, nowMillis))
                             || found.replica().knowsNothing()
                             || found.replica().retries().wasRetried(key)
                             || holders.blocker(holds, key, Holders.Access.QUICK_READ) != null

@@ -297,7 +297,10 @@ final class CommandSteps {
                 wallMillis,
                 mayAdd && shared.caches().admits(command.key()),
                 request.mode().has(Requests.Execute.Option.BATCHED)
-                        ? new EarlyExpiries.OtherHomes(() -> reachedMillis(found), writes(command), command.verb().equals(Verbs.LISTED))
+                        ? new EarlyExpiries.OtherHomes(
+                                () -> reachedMillis(found),
+                                writes(command),
+                                !mayAdd || command.verb().equals(Verbs.LISTED))
                         : null);
         Command prepared = replica.holds().claims().prepare(command);
         Execution execution = runOnOpenKey(found, prepared, attempt);

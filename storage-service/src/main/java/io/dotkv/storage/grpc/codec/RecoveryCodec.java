@@ -62,7 +62,8 @@ final class RecoveryCodec {
                 .setTerm(BatchCodec.encode(call.term()))
                 .addAllPartitions(StorageRequestCodec.numbers(call.partitions()))
                 .addAllKept(Lists.transform(call.kept(), BatchCodec::encode))
-                .addAllProbes(Lists.transform(call.probes(), BatchCodec::encode)).setWantsReceipts(call.wantsReceipts())
+                .addAllProbes(Lists.transform(call.probes(), BatchCodec::encode))
+                .setWantsReceipts(call.wantsReceipts())
                 .build();
     }
 
@@ -72,7 +73,8 @@ final class RecoveryCodec {
                 begun(call.getTerm()),
                 recovered(call.getPartitionsList()),
                 AlgebraCodec.decodeAll(call.getKeptList(), BatchCodec::decode),
-                AlgebraCodec.decodeAll(call.getProbesList(), BatchCodec::decode), call.getWantsReceipts(),
+                AlgebraCodec.decodeAll(call.getProbesList(), BatchCodec::decode),
+                call.getWantsReceipts(),
                 deadlineNanos);
     }
 

@@ -348,7 +348,9 @@ public final class StorageRequestCodec {
     }
 
     public static List<Integer> numbers(Collection<PartitionId> partitions) {
-        return partitions.isEmpty() ? List.of() : partitions.stream().map(PartitionId::number).toList();
+        return partitions.isEmpty()
+                ? List.of()
+                : partitions.stream().map(PartitionId::number).toList();
     }
 
     public static long placement(long placement) throws MalformedException {

@@ -32,7 +32,7 @@ final class GroupCommit {
         final Condition turn = lock.newCondition();
         boolean sync;
         boolean isDone;
- int lingeringBytes;
+        int lingeringBytes;
 
         @Nullable
         Throwable failure;
@@ -89,8 +89,8 @@ final class GroupCommit {
         try {
             group = next;
             if (batch != null) {
-group.batches.add(batch);
-}
+                group.batches.add(batch);
+            }
             group.sync |= sync;
             while (isAppending && !group.isDone) {
                 group.turn.awaitUninterruptibly();

@@ -123,8 +123,8 @@ final class Lanes {
         try {
             encoded.encode(batch);
             if (sync || !batch.mayLinger() || !commits.linger(encoded)) {
-commits.append(encoded, sync);
-}
+                commits.append(encoded, sync);
+            }
             checkpoints.orFail(() -> {
                 tables.add(encoded, changed);
                 held.forEach(Lane::watchDeletions);
@@ -150,7 +150,7 @@ commits.append(encoded, sync);
 
     void sync() {
         commits.drain();
-checkpoints.orFail(journal::sync);
+        checkpoints.orFail(journal::sync);
     }
 
     /** Asks the engine behind to free the space of a range, once it has all that was written until now. */
@@ -207,7 +207,7 @@ checkpoints.orFail(journal::sync);
         // After a failure the tables may lack batches of the journal.
         checkpoints.checkSound();
         commits.drain();
-long position = journal.position();
+        long position = journal.position();
         List<Runnable> reclaims = new ArrayList<>();
         lanes.forEach(lane -> lane.moveReclaimsTo(reclaims));
         if (position != sealedPosition || !reclaims.isEmpty()) {

@@ -1,13 +1,14 @@
 package io.dotkv.engine.journal.lane;
 
-import io.dotkv.kernel.ports.SeededRandom;
 import static io.dotkv.engine.journal.lane.LaneRig.all;
 import static io.dotkv.engine.journal.lane.LaneRig.entry;
 import static io.dotkv.engine.journal.lane.LaneRig.key;
 import static io.dotkv.engine.journal.lane.LaneRig.walk;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dotkv.kernel.ports.RandomSource;
+import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.testkit.Seeds;
 import io.dotkv.kernel.testkit.Soak;
 import io.dotkv.storage.api.engine.Cursor;
@@ -15,6 +16,7 @@ import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.api.engine.View;
 import io.dotkv.storage.simulated.HeapEngine;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -124,6 +126,8 @@ class LaneModelTest {
             }
             List<String> written = all(engine);
 
+            rig.disk.crashAfter(0);
+            assertThatThrownBy(rig.disk::sync).isInstanceOf(IOException.class);
             rig.kill();
 
             assertThat(written).hasSize(2);
@@ -169,9 +173,9 @@ class LaneModelTest {
 
     private static Engine.Batch draw(RandomSource random, int partition, boolean spansPartitions) {
         Engine.Batch batch = new Engine.Batch();
- if (random.nextInt(3) == 0) {
- batch.letLinger();
-}
+        if (random.nextInt(3) == 0) {
+            batch.letLinger();
+        }
         for (int change = random.nextInt(8); change >= 0; change--) {
             byte[] key = keyIn(random, spansPartitions ? random.nextInt(PARTITIONS) : partition);
             byte[] end = keyIn(random, spansPartitions && random.nextInt(4) == 0 ? random.nextInt(PARTITIONS) : key[1]);
