@@ -154,16 +154,20 @@ public final class SimulatedCluster implements AutoCloseable {
         }
 
         RunProfile profile(int partitions) {
+            return profile(partitions, 3, MILLI);
+        }
+
+        private RunProfile profile(int partitions, int replicas, long slowestNanos) {
             return new RunProfile(
                     nodes,
                     partitions,
-                    3,
+                    replicas,
                     0,
                     0,
                     0,
                     0,
                     true,
-                    new NetworkProfile(MILLI / 10, MILLI, 0, 0, 0, 0, 0),
+                    new NetworkProfile(slowestNanos / 10, slowestNanos, 0, 0, 0, 0, 0),
                     losesData ? Map.of(Fault.LOST_DISK, Long.MAX_VALUE) : Map.of(),
                     0,
                     new SimulatedDisk.DiskProfile(MILLI / 3, MILLI / 10, 0),
@@ -177,7 +181,11 @@ public final class SimulatedCluster implements AutoCloseable {
     }
 
     private SimulatedCluster(Setup setup) {
-        RandomSource random = new SeededRandom(7);
+        this(setup, setup.profile(PARTITIONS), 7);
+    }
+
+    private SimulatedCluster(Setup setup, RunProfile profile, long seed) {
+        RandomSource random = new SeededRandom(seed);
         RunOptions options = new RunOptions(
                 OptionalInt.empty(),
                 false,
@@ -187,7 +195,7 @@ public final class SimulatedCluster implements AutoCloseable {
                 setup.engine,
                 !setup.regions.isNone(),
                 false);
-        world = new World(7, random, setup.profile(PARTITIONS), options);
+        world = new World(seed, random, profile, options);
         driver = new WorldDriver(world, new AtomicLong());
         nodes = world.nodes().stream().map(node -> new ScriptedNode(this, node)).toList();
         world.founders().forEach(SimulatedNode::start);
@@ -204,6 +212,11 @@ public final class SimulatedCluster implements AutoCloseable {
 
     public static SimulatedCluster of(Setup setup) {
         return new SimulatedCluster(setup);
+    }
+
+    /** Each founder is a replica of all partitions, and messages are as slow as on an overloaded machine. */
+    public static SimulatedCluster overloaded(Setup setup, long seed) {
+        return new SimulatedCluster(setup, setup.profile(2 * PARTITIONS, setup.nodes, 40 * MILLI), seed);
     }
 
     public static SimulatedCluster ofRegions(String counts) {

@@ -40,6 +40,9 @@ public final class BatchSender {
     /** After this time, a batch for which no answer is awaited is left to a recovery. */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** News are repeated to a replica that has answered within this time. Its gets would wait for a recovery. */
+    private static final long RECONNECT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
     private static final long TAKE_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final long CALL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -63,6 +66,7 @@ public final class BatchSender {
         boolean isSyncing;
         long unsentNanos;
         long sentNanos;
+        long heardNanos;
     }
 
     public BatchSender(Storage storage, RequestPorts port, Scheduler scheduler) {
@@ -195,12 +199,15 @@ public final class BatchSender {
         Consumer<Outcome<BatchCall.Ack>> taker = outcome -> decide(thenNanos -> {
             its.isSyncing &= !syncs;
             if (outcome instanceof Outcome.Done<BatchCall.Ack>(BatchCall.Ack ack)) {
+                its.heardNanos = thenNanos;
                 ack.applied().forEach(id -> applied(id, member, thenNanos));
                 if (syncs) {
                     call.committed().forEach(id -> synced(id, member));
                 }
-            } else if (flight != null) {
-                its.stable.addAll(call.stable());
+            } else if (!call.stable().isEmpty() && (flight != null || thenNanos - its.heardNanos < RECONNECT_NANOS)) {
+                News again = newsFor(member, thenNanos);
+                again.stable.addAll(call.stable());
+                again.heardNanos = its.heardNanos;
             }
             if (flight != null) {
                 answered(flight, member, outcome, round, thenNanos);
@@ -220,6 +227,7 @@ public final class BatchSender {
         return news.computeIfAbsent(member, _ -> {
             News first = new News();
             first.sentNanos = nowNanos;
+            first.heardNanos = nowNanos;
             return first;
         });
     }

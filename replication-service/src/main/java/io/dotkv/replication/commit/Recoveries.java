@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Recoveries {
     private static final Logger LOG = LoggerFactory.getLogger(Recoveries.class);
-    /** For a batch whose home is gone, or has given it up. */
+    /** For a batch whose home is gone, or has given it up. A silent home may still serve the other nodes. */
     private static final long ORPHAN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private static final long OVERDUE_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -159,7 +159,7 @@ final class Recoveries {
         ReplicaClient home = topology.numbered(origin.node());
         boolean isOrphan = home == null
                 || held.isTentative()
-                || !home.responds()
+                || !home.isReachable()
                 || topology.agreement()
                         .state()
                         .member(home.node())

@@ -43,6 +43,7 @@ public final class Pull {
     private final AtomicLong events = new AtomicLong();
     private final AtomicLong messages = new AtomicLong();
     private final Set<PartitionId> deferred = new ConcurrentSkipListSet<>();
+    private final Set<PartitionId> withheld = new ConcurrentSkipListSet<>();
     private volatile Set<PartitionId> copied = Set.of();
     private volatile Optional<PartitionId> copying = Optional.empty();
     private volatile Optional<Requests.FarPull> far = Optional.empty();
@@ -93,7 +94,13 @@ public final class Pull {
                     trouble = (shared.size() - clocks.size()) + " partitions are not held there";
                 }
                 ReplicaClient.onEnd(
-                        peer.pull(request(placement, ownNumber, clocks, wallMillis), this::take), this::end);
+                        peer.pull(request(placement, ownNumber, clocks, wallMillis), this::take), answer -> {
+                            if (answer instanceof Outcome.Refused<Integer>(Refusal busy)
+                            && busy.reason() == Refusal.Reason.OVERLOADED) {
+                                withheld.addAll(shared);
+                            }
+                            end(answer);
+                        });
             } else {
                 ownForgot = outcome instanceof Outcome.Refused<List<PartitionClock>>(Refusal refusal)
                         && refusal.reason() == Refusal.Reason.NO_ACTOR;
@@ -111,6 +118,11 @@ public final class Pull {
                 .filter(partition -> far.isPresent() && far.get().brief().contains(partition))
                 .collect(Collectors.toCollection(TreeSet::new));
         return new Requests.Pull(placement, ownNumber, asked, wallMillis, far.map(_ -> new Requests.FarPull(brief)));
+    }
+
+    /** The partitions that the peer has left out so far, or was too busy to send. */
+    public Set<PartitionId> withheld() {
+        return new TreeSet<>(withheld);
     }
 
     /** The partition of which a full answer is coming. */
@@ -143,6 +155,7 @@ public final class Pull {
             return CompletableFuture.completedFuture(null);
         }
         if (message instanceof PullMessage.Unavailable unavailable) {
+            withheld.add(unavailable.partition());
             trouble = "partition " + unavailable.partition() + ": "
                     + unavailable.refusal().detail();
             return CompletableFuture.completedFuture(null);

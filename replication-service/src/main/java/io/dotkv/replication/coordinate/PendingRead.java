@@ -102,7 +102,9 @@ public final class PendingRead extends RunningCoordination<ReadEffect> {
         }
         againNanos = Math.min(2 * againNanos, LONGEST_PAUSE_NANOS);
         long againAtNanos = nowNanos + againNanos;
-        decide(coordination::slow, hasSession && againAtNanos - deadlineNanos < 0 ? againAtNanos : deadlineNanos);
+        // Of more than three replicas, several can be slow while a quorum is not.
+        boolean asksAgain = hasSession || replicas.length > 3;
+        decide(coordination::slow, asksAgain && againAtNanos - deadlineNanos < 0 ? againAtNanos : deadlineNanos);
     }
 
     private void settled(int replica, Outcome<Confirmation> outcome) {

@@ -3,6 +3,7 @@ package io.dotkv.replication.epoch;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Sets;
 import com.google.common.collect.Table;
+import io.dotkv.cluster.api.layout.Placement;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.ports.Scheduler;
@@ -17,7 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,7 +46,19 @@ final class EpochKeeper {
         this.group = group;
         this.clock = ports.clock();
         this.scheduler = ports.scheduler();
-        this.rounds = new EpochRounds(group.electorates(), group.topology().isGuest(), leases, clock.monotonicNanos());
+        this.rounds = new EpochRounds(
+                group.electorates(),
+                new HomeObservations(
+                        group.electorates().getFirst(),
+                        group.topology().isGuest(),
+                        !group.topology()
+                                .agreement()
+                                .state()
+                                .layout()
+                                .which(Placement::isMoving)
+                                .isEmpty(),
+                        clock.monotonicNanos()),
+                leases);
         this.changes = changes.of(group);
     }
 
@@ -168,23 +181,24 @@ final class EpochKeeper {
     /** Before a home changes, finds the replicas that are far behind, or cannot take the events of the present home. */
     private CompletionStage<Void> compare(List<EpochPlan> plans) {
         return HomeCatchUp.findBehind(group, scheduler).thenCompose(behind -> {
-            Table<Integer, PartitionId, Quorum> trials = EpochRounds.forTrials(plans, behind);
-            return catchUp(trials, _ -> {})
+            Table<Integer, PartitionId, Quorum> trials = rounds.forTrials(plans, behind);
+            return catchUp(trials, HomeCatchUp::trial)
                     .thenAccept(caughtUp -> rounds.compared(behind, trials, caughtUp, clock.monotonicNanos()));
         });
     }
 
     private CompletionStage<Void> act(List<EpochPlan> plans, PollAnswers polled) {
-        return catchUp(EpochRounds.forHandovers(plans), _ -> {})
+        return catchUp(EpochRounds.forHandovers(plans), each -> each.run(_ -> {}))
                 .thenCompose(handedOver -> send(plans, handedOver, polled));
     }
 
     private CompletionStage<Void> catchUpForCommands(List<EpochPlan> plans) {
         Table<Integer, PartitionId, Quorum> forCommands = rounds.forCommands(plans);
-        return catchUp(forCommands, early -> admit(plans, early)).thenAccept(caughtUp -> {
-            rounds.triedForCommands(forCommands, caughtUp, clock.monotonicNanos());
-            admit(plans, caughtUp);
-        });
+        return catchUp(forCommands, each -> each.run(early -> admit(plans, early)))
+                .thenAccept(caughtUp -> {
+                    rounds.triedForCommands(forCommands, caughtUp, clock.monotonicNanos());
+                    admit(plans, caughtUp);
+                });
     }
 
     private void admit(List<EpochPlan> plans, Set<PartitionId> caughtUp) {
@@ -194,12 +208,11 @@ final class EpochKeeper {
 
     /** @param donors by home and partition */
     private CompletionStage<Set<PartitionId>> catchUp(
-            Table<Integer, PartitionId, Quorum> donors, Consumer<Set<PartitionId>> beforePull) {
+            Table<Integer, PartitionId, Quorum> donors, Function<HomeCatchUp, CompletionStage<Set<PartitionId>>> how) {
         CompletionStage<Set<PartitionId>> all = CompletableFuture.completedFuture(Set.of());
         for (int home : donors.rowKeySet()) {
             all = all.thenCombine(
-                    new HomeCatchUp(group, scheduler, home, new TreeMap<>(donors.row(home))).run(beforePull),
-                    Sets::union);
+                    how.apply(new HomeCatchUp(group, scheduler, home, new TreeMap<>(donors.row(home)))), Sets::union);
         }
         return all;
     }

@@ -33,8 +33,10 @@ record EpochPlan(PromiseTally tally, Step step, int home) {
      * @param wasQuick whether the poll was shorter than a lease. During a longer one, a replica can have promised a
      *     later epoch than the others have reported, and forgotten it
      * @param mayDrain false for a while after a home has failed to resign
+     * @param mayAlign whether a home may get a new epoch only to have the same one in all its partitions
      */
-    record Circumstances(HomeRanking ranking, boolean isPatient, boolean wasQuick, boolean mayDrain) {}
+    record Circumstances(
+            HomeRanking ranking, boolean isPatient, boolean wasQuick, boolean mayDrain, boolean mayAlign) {}
 
     /**
      * Plans for the partitions of a group. Those with the same home get the same epoch, so that they can share calls.
@@ -52,7 +54,10 @@ record EpochPlan(PromiseTally tally, Step step, int home) {
                 .toList();
         boolean areAlike = kept.stream().mapToInt(HomeEpoch::home).distinct().count() == kept.size()
                 && kept.stream().noneMatch(epoch -> latestOf.apply(epoch.home()).isAfter(epoch));
-        return areAlike || circumstances.isPatient || !tallies.stream().allMatch(PromiseTally::isEstablished)
+        return areAlike
+                        || !circumstances.mayAlign
+                        || circumstances.isPatient
+                        || !tallies.stream().allMatch(PromiseTally::isEstablished)
                 ? plans
                 : plans.stream()
                         .map(plan -> plan.step == Step.KEEP ? new EpochPlan(plan.tally, Step.PROPOSE, plan.home) : plan)

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Decides the rounds of one coordinator for the epochs of one group: what a poll asks for, which replicas must catch
@@ -56,12 +57,11 @@ final class EpochRounds {
         MADE
     }
 
-    /** @param isGuest whether the coordinator is in another region than the replicas */
-    EpochRounds(List<Electorate> electorates, boolean isGuest, LeaseTable leases, long nowNanos) {
+    EpochRounds(List<Electorate> electorates, HomeObservations observations, LeaseTable leases) {
         this.electorates = electorates;
         this.group = electorates.getFirst();
         this.leases = leases;
-        this.observations = new HomeObservations(group, isGuest, nowNanos);
+        this.observations = observations;
     }
 
     /** A command has waited for this round. */
@@ -92,7 +92,12 @@ final class EpochRounds {
 
     /** The members that a call for these plans names as those to avoid. A poll has no plans. */
     List<Integer> toAvoid(List<EpochPlan> plans, long nowNanos) {
-        return observations.toAvoid(plans.stream().anyMatch(EpochPlan::changesHome), nowNanos);
+        List<Integer> own = observations.toAvoid(plans.stream().anyMatch(EpochPlan::changesHome), nowNanos);
+        return plans.stream().anyMatch(plan -> plan.step() == EpochPlan.Step.RESIGN)
+                ? Stream.concat(own.stream(), observations.avoidedHome().stream())
+                        .distinct()
+                        .toList()
+                : own;
     }
 
     List<EpochPlan> polled(LeasePoll.Ended poll, long responding, long nowNanos) {
@@ -149,12 +154,14 @@ final class EpochRounds {
                 && plans.stream().allMatch(plan -> plan.predecessors() == 0);
     }
 
-    /** Before a home resigns, its successor shows that it can take its events. */
-    static Table<Integer, PartitionId, Quorum> forTrials(List<EpochPlan> plans, long behind) {
+    /** Before a home resigns, its successor shows that it can take its events, unless commands already wait. */
+    Table<Integer, PartitionId, Quorum> forTrials(List<EpochPlan> plans, long behind) {
         Table<Integer, PartitionId, Quorum> trials = TreeBasedTable.create();
         for (EpochPlan plan : plans) {
-            if (plan.step() == EpochPlan.Step.RESIGN && (behind >>> plan.home() & 1) == 0) {
-                int present = plan.tally().electorate().homeOf(plan.tally().inForce());
+            int present = plan.tally().electorate().homeOf(plan.tally().inForce());
+            if (plan.step() == EpochPlan.Step.RESIGN
+                    && (behind >>> plan.home() & 1) == 0
+                    && !observations.isAvoided(present)) {
                 trials.put(plan.home(), plan.partition(), new Quorum(1L << present, 1));
             }
         }

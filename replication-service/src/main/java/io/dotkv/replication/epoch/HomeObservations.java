@@ -24,18 +24,20 @@ final class HomeObservations {
     private static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long DRAIN_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(6);
 
+    /** Aligning epochs costs a home a recovery. So during moves it waits until the layout has been the same so long. */
+    private static final long CALM_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private final Electorate group;
+    private final long alignsFromNanos;
     private final boolean isGuest;
     private final long[] missedSinceNanos;
     private long missed;
     private long polledNanos;
     private long behind;
+    private long avoided;
     private long comparedNanos;
 
-    /**
-     * The replicas that have failed their last trial. A busy home refuses some pulls, so others hear only of two in a
-     * row.
-     */
+    /** The replicas that have failed their last trial. Others hear only of two in a row. */
     private long failed;
 
     private long lacking;
@@ -44,7 +46,12 @@ final class HomeObservations {
     private long highestSinceNanos;
     private long drainBeganNanos;
 
-    HomeObservations(Electorate group, boolean isGuest, long nowNanos) {
+    /**
+     * @param isGuest whether the coordinator is in another region than the replicas
+     * @param hasMoves whether any partition of the layout moves
+     */
+    HomeObservations(Electorate group, boolean isGuest, boolean hasMoves, long nowNanos) {
+        this.alignsFromNanos = nowNanos + (hasMoves ? CALM_NANOS : 0);
         this.group = group;
         this.isGuest = isGuest;
         this.missedSinceNanos = new long[group.members().size()];
@@ -68,6 +75,11 @@ final class HomeObservations {
             highestSinceNanos = nowNanos;
             drainBeganNanos = nowNanos - DRAIN_AGAIN_NANOS;
         }
+    }
+
+    /** Whether the last poll has shown that some coordinator cannot use a replica. */
+    boolean isAvoided(int replica) {
+        return (avoided >>> replica & 1) != 0;
     }
 
     HomeEpoch highest() {
@@ -117,6 +129,13 @@ final class HomeObservations {
                 .toList();
     }
 
+    /** What a call that asks for a resignation passes on. The home has not heard it from the node that is cut off. */
+    List<Integer> avoidedHome() {
+        return !isGuest && group.homeOf(highest) >= 0 && isAvoided(group.homeOf(highest))
+                ? List.of(highest.home())
+                : List.of();
+    }
+
     private long behindAt(long nowNanos) {
         return (knowsWhoIsBehind(nowNanos) ? behind : 0) | (nowNanos - lackingSinceNanos >= STUCK_NANOS ? lacking : 0);
     }
@@ -124,7 +143,7 @@ final class HomeObservations {
     EpochPlan.Circumstances circumstances(LeasePoll.Ended poll, long nowNanos) {
         long stopping = 0;
         long partial = 0;
-        long avoided = 0;
+        avoided = 0;
         for (int replica = 0; replica < missedSinceNanos.length; replica++) {
             HomeCall.PollAnswer answer = poll.answers().answerOf(replica).orElse(null);
             if (answer != null) {
@@ -133,19 +152,27 @@ final class HomeObservations {
                                 .anyMatch(promise -> promise.standing() == HomePromise.Standing.CATCHING_UP)
                         ? 1L << replica
                         : 0;
-                avoided |= group.indexes(
-                        other -> answer.avoided().contains(group.members().get(other)));
+                // What a home says of itself was only passed on to it, and would keep itself alive.
+                avoided |= ~(1L << replica)
+                        & group.indexes(other ->
+                                answer.avoided().contains(group.members().get(other)));
             }
         }
         long drainedNanos = nowNanos - drainBeganNanos;
+        // Only this coordinator knows of a failed trial. If it deposed a home for that, the others would elect it
+        // again.
+        long present = group.which(member -> member == highest.home());
+        long doubted = failed & ~present;
+        long drainNanos = (avoided & present) == 0 ? EpochRequest.DRAIN_NANOS : EpochRequest.URGENT_DRAIN_NANOS;
         return new EpochPlan.Circumstances(
                 new HomeRanking(
                         stopping,
                         partial,
-                        behindAt(nowNanos) | (knowsWhoIsBehind(poll.sentNanos()) ? behind | failed : 0),
+                        behindAt(nowNanos) | (knowsWhoIsBehind(poll.sentNanos()) ? behind | doubted : 0),
                         avoided),
                 nowNanos - highestSinceNanos < PROPOSAL_NANOS + 2 * poll.tookNanos(),
                 poll.tookNanos() < EpochRequest.LEASE_NANOS,
-                stopping != 0 || drainedNanos < EpochRequest.DRAIN_NANOS || drainedNanos >= DRAIN_AGAIN_NANOS);
+                stopping != 0 || drainedNanos < drainNanos || drainedNanos >= DRAIN_AGAIN_NANOS,
+                nowNanos - alignsFromNanos >= 0);
     }
 }

@@ -76,6 +76,9 @@ final class SimulatedConnection {
     /** Begins a call of the client; its number. The consumer is told when the connection breaks before it is over. */
     long begin(Consumer<String> onBreak) {
         waiting.put(calls, onBreak);
+        if (broken) {
+            tellAll(waiting, client, "the connection had just broken");
+        }
         return calls++;
     }
 

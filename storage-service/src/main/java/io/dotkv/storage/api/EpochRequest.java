@@ -17,6 +17,9 @@ public record EpochRequest(PartitionId partition, Action action, HomeEpoch expec
     /** For how long after the first {@link Action#RESIGN} a home holds up new commands at most. */
     public static final long DRAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    /** The same for a home that some node cannot use. It outlasts the latches that this node has left there. */
+    public static final long URGENT_DRAIN_NANOS = 4 * DRAIN_NANOS;
+
     /** The order of the constants is a part of the wire format. */
     public enum Action {
         /** Refuse each {@link #PROMISE} for the time of a lease. With {@link HomeEpoch#NONE}, only report. */

@@ -30,6 +30,7 @@ public final class EpochAcceptor {
     private volatile HomeEpoch resigned = HomeEpoch.NONE;
     private volatile Gate gate = Gate.OPEN;
     private volatile long drainUntilNanos;
+    private long drainBeganNanos;
     private long leasedUntilNanos;
     private long placement = -1;
 
@@ -71,10 +72,18 @@ public final class EpochAcceptor {
             case RESIGN -> {
                 boolean hasRested = isStopping || nowNanos - drainUntilNanos > REST_NANOS;
                 if (promised().isAfter(resigned) && (gate == Gate.OPEN || (gate == Gate.DRAINING && hasRested))) {
+                    drainBeganNanos = nowNanos;
                     drainUntilNanos = nowNanos + EpochRequest.DRAIN_NANOS;
                     gate = Gate.DRAINING;
                 }
             }
+        }
+    }
+
+    /** Gives the drain that is under way the time of an urgent one. */
+    public synchronized void extendDrain(long nowNanos) {
+        if (gate == Gate.DRAINING && nowNanos - drainBeganNanos < EpochRequest.URGENT_DRAIN_NANOS) {
+            drainUntilNanos = drainBeganNanos + EpochRequest.URGENT_DRAIN_NANOS;
         }
     }
 

@@ -116,6 +116,9 @@ final class EpochCalls {
                 replica.unconfirmed().look(nowNanos);
                 if (request.action() == EpochRequest.Action.RESIGN) {
                     resigning.put(replica, request.expected());
+                    if (avoidedNanos.containsKey(request.expected().home())) {
+                        replica.epochs().extendDrain(nowNanos);
+                    }
                 }
             }
         }
