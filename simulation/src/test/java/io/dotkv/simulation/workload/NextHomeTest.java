@@ -146,7 +146,7 @@ class NextHomeTest {
     @Test
     void whatWasShownAsExpiredStaysSoWhenTheClocksAreSetBack() {
         start(SimulatedCluster.of(3), "n3");
-        run("n1", "SET a 1 PX 100;HSETEX h PX 100 FIELDS 1 f 1");
+        run("n1", "SET a 1 PX 100;HSET h f 1;PEXPIRE h 100");
         c.pass(2 * SECOND);
         assertThat(run("n2", "EXISTS a h")).isEqualTo("0");
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The home n1 fails when a command of a client at n2 has committed its first changes of the key {@code k}. */
@@ -74,6 +75,17 @@ class ResumedCommandsTest {
         assertThat(c.await(send("n3", "LSET k 0 other"))).isEmpty();
         assertThat(c.await(reply)).contains("UNKNOWN The command was applied in part");
         assertThat(Integer.parseInt(c.await(send("LLEN k")))).isLessThan(17_000);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PERSIST k, 17001", "EXPIRE k 1000, UNKNOWN"})
+    void longAfterItsInstantItGoesOnOnlyIfNothingCanExpire(String preparation, String expected) {
+        CompletableFuture<String> reply = begin("RPUSH k a;" + preparation, "RPUSH k MANY");
+
+        c.node("n1").kill();
+        c.nodes().forEach(node -> node.machine().clock().jump(20_000));
+
+        assertThat(c.await(reply)).startsWith(expected);
     }
 
     private CompletableFuture<String> begin(String preparation, String lines) {

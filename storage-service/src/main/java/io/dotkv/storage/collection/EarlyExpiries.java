@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a command finds expired in its key, and no {@linkplain EndMarks end mark} has ended yet. A home whose clock is
- * behind, or is set back, would show it again. So even a read writes that mark, once.
+ * behind, or is set back, would show it again. So even a read writes that mark, once. Fields get it only while the
+ * clock of another replica is behind their expiry, or each read of a hash with steadily expiring fields would write.
  *
  * @param keyMillis the last such expiry in the row of the key that no mark has ended yet; 0 for none
  * @param fieldMillis the same for the fields
@@ -34,7 +35,7 @@ public record EarlyExpiries(long keyMillis, long fieldMillis, List<Bytes> rewrit
      */
     public record OtherHomes(LongSupplier reachedMillis, boolean mayWrite, boolean trustsClocks) {
 
-        /** The expiries after this time need a mark. */
+        /** The expiry of a key needs a mark if it is after this time. */
         long marksSinceMillis() {
             return trustsClocks ? reachedMillis.getAsLong() : 0;
         }
@@ -89,7 +90,7 @@ public record EarlyExpiries(long keyMillis, long fieldMillis, List<Bytes> rewrit
             long reachedMillis = Math.min(reached.getAsLong(), state.nowMillis());
             early = new EarlyExpiries(
                     keyMillis,
-                    homes == null ? 0 : hash.lastUnmarkedAfter(homes.marksSinceMillis()),
+                    hash.lastUnmarkedAfter(reachedMillis),
                     edit.elements().sequencedKeySet().stream()
                             .filter(name -> edit.kind() == Kind.HASH && hash.hasEndedEarly(name, reachedMillis))
                             .toList());

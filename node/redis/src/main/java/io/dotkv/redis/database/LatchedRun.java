@@ -154,6 +154,10 @@ final class LatchedRun {
         return epochs.isBroken() || run.hasLostWrites() || run.hasGivenWay();
     }
 
+    synchronized long latenessMillis() {
+        return run.latenessMillis();
+    }
+
     synchronized boolean isFull() {
         return run.isFull();
     }

@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,9 @@ final class ResumableCommand {
 
     private static final int MAX_KEYS = 64;
     private static final int MAX_RUNS = 32;
+
+    /** A home accepts the instant of a run only up to 10 s before or after its latches, and else takes the present. */
+    private static final long MAX_LATENESS_MILLIS = 8_000;
 
     /**
      * A new run keeps the instant of the first. So these verbs could renew a field that another client has seen expired
@@ -179,9 +183,25 @@ final class ResumableCommand {
                     return run.askHere(Objects.requireNonNull(begin));
                 })
                 .thenCompose(_ -> read(last.keys))
-                .thenCompose(now -> now.equals(last) ? repeatWrites() : CompletableFuture.completedFuture(false))
+                .thenCompose(
+                        now -> now.equals(last) ? expiresNothing(last.keys) : CompletableFuture.completedFuture(false))
+                .thenCompose(isSafe -> isSafe ? repeatWrites() : CompletableFuture.completedFuture(false))
                 .exceptionallyCompose(thrown ->
                         mayResume(Errors.of(thrown)) ? takeOver(error) : CompletableFuture.completedFuture(false));
+    }
+
+    /** Tells whether no key or field can expire in the middle of the new run. */
+    private CompletionStage<Boolean> expiresNothing(List<Key> keys) {
+        if (Math.abs(run.latenessMillis()) < MAX_LATENESS_MILLIS) {
+            return CompletableFuture.completedFuture(true);
+        }
+        List<Command> looks = keys.stream()
+                .flatMap(key -> Stream.of("pttl", "hlen").map(verb -> Command.of(Verbs.named(verb), key)))
+                .toList();
+        // Only a key with an expiry, or a hash, gives a positive number.
+        return runAll(looks, null)
+                .thenApply(replies ->
+                        replies.stream().noneMatch(reply -> reply instanceof Reply.Int(long number) && number > 0));
     }
 
     /** Tells whether all writes have got their former replies. */

@@ -326,6 +326,11 @@ public final class ProgramRun {
         return instantMillis;
     }
 
+    /** How long after its instant the run has got its latches, by the clock of the home if that is known. */
+    public long latenessMillis() {
+        return (latches.takenAtMillis() != 0 ? latches.takenAtMillis() : facts.wallMillis()) - instantMillis;
+    }
+
     private void makeRoom() {
         if (!isFull() || run().commands().stream().allMatch(each -> each.verb().equals(Verbs.VERSION))) {
             return;
