@@ -67,6 +67,7 @@ final class BatchRecovery {
     private final SortedMap<PartitionId, HomeEpoch> opening = new TreeMap<>();
     private final NavigableMap<PartitionId, Electorate> electorates = new TreeMap<>();
     private final LongUnaryOperator counterAbove;
+    private final Predicate<BatchId> isWanted;
     private final FenceWatch fences;
     private SortedMap<Integer, BatchCall.Prepared> promises = new TreeMap<>();
     private Term term = Term.NONE;
@@ -75,8 +76,15 @@ final class BatchRecovery {
     /**
      * @param epoch that in which this node is the home of the partitions; none if it only decides their batches
      * @param counterAbove gives a counter that this process has not used
+     * @param isWanted tells the batches that this node has just proposed
      */
-    BatchRecovery(RecoveryCalls calls, Set<PartitionId> partitions, HomeEpoch epoch, LongUnaryOperator counterAbove) {
+    BatchRecovery(
+            RecoveryCalls calls,
+            Set<PartitionId> partitions,
+            HomeEpoch epoch,
+            LongUnaryOperator counterAbove,
+            Predicate<BatchId> isWanted) {
+        this.isWanted = isWanted;
         this.calls = calls;
         this.topology = calls.electorates().topology();
         ReplicaClient first = topology.all().getFirst();
@@ -169,7 +177,7 @@ final class BatchRecovery {
         if (!suffice(answers)) {
             return FAILED;
         }
-        RecoveryPlan plan = RecoveryPlan.of(electorates, answers);
+        RecoveryPlan plan = RecoveryPlan.of(electorates, answers, isWanted);
         include(plan.further());
         if (areDoubted(answers, BatchCall.Prepared::fence)
                 || !term.isAfter(highest())

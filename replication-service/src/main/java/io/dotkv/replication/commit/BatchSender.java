@@ -50,6 +50,10 @@ public final class BatchSender {
     private final RequestPorts port;
     private final Recoveries recoveries;
     private final LinkedHashMap<BatchId, BatchFlight> flights = new LinkedHashMap<>();
+
+    /** When the batches began that a later term has just overtaken. */
+    private final LinkedHashMap<BatchId, Long> outbidNanos = new LinkedHashMap<>();
+
     private final SortedMap<Integer, News> news = new TreeMap<>();
     private final AtomicBoolean isTaking = new AtomicBoolean();
     private List<Runnable> calls = new ArrayList<>();
@@ -72,7 +76,7 @@ public final class BatchSender {
     public BatchSender(Storage storage, RequestPorts port, Scheduler scheduler) {
         this.storage = storage;
         this.port = port;
-        this.recoveries = new Recoveries(storage, port, scheduler);
+        this.recoveries = new Recoveries(storage, port, scheduler, this::isWanted);
         this.committedNanos = port.clock().monotonicNanos();
     }
 
@@ -88,6 +92,16 @@ public final class BatchSender {
 
     private synchronized boolean isUnderWay(BatchId id) {
         return flights.containsKey(id);
+    }
+
+    /** A home also recovers without any fault. That must not undo a batch, which can be one part of a program. */
+    private synchronized boolean isWanted(BatchId id) {
+        forgetOutbid(port.clock().monotonicNanos());
+        return flights.containsKey(id) || outbidNanos.containsKey(id);
+    }
+
+    private void forgetOutbid(long nowNanos) {
+        outbidNanos.sequencedValues().removeIf(beganNanos -> nowNanos - beganNanos > PATIENCE_NANOS);
     }
 
     /** Completes when the replicas have been told of all batches, or after a moment. */
@@ -263,6 +277,10 @@ public final class BatchSender {
         if (lacksRoom || cause == Refusal.Cause.EPOCH_ENDED) {
             if (flight.phase == Phase.PROPOSED) {
                 giveUp(flight);
+                forgetOutbid(nowNanos);
+                if (!lacksRoom) {
+                    outbidNanos.put(flight.batch.id(), flight.beganNanos);
+                }
             }
             calls.add(() -> recoveries.refused(flight.batch.header()));
         }

@@ -59,6 +59,7 @@ final class Recoveries {
     private final RequestPorts port;
     private final Scheduler scheduler;
     private final OutdatedBatches outdated;
+    private final Predicate<BatchId> isWanted;
     private final Set<PartitionId> running = new TreeSet<>();
     /** For each partition, the last term in which this node has recovered it. */
     private final Map<PartitionId, Term> recovered = new TreeMap<>();
@@ -78,7 +79,8 @@ final class Recoveries {
 
     private record Kind(List<Integer> members, Quorum joint, HomeEpoch epoch) {}
 
-    Recoveries(Storage storage, RequestPorts port, Scheduler scheduler) {
+    Recoveries(Storage storage, RequestPorts port, Scheduler scheduler, Predicate<BatchId> isWanted) {
+        this.isWanted = isWanted;
         this.storage = storage;
         this.port = port;
         this.scheduler = scheduler;
@@ -195,7 +197,7 @@ final class Recoveries {
         running.addAll(partitions);
         RecoveryCalls calls = new RecoveryCalls(electorates(), port.clock(), scheduler);
         BatchRecovery recovery =
-                new BatchRecovery(calls, partitions, epoch, above -> counter = Math.max(counter, above) + 1);
+                new BatchRecovery(calls, partitions, epoch, above -> counter = Math.max(counter, above) + 1, isWanted);
         var _ = recovery.run().whenComplete((isDone, defect) -> {
             running.removeAll(partitions);
             if (defect != null) {

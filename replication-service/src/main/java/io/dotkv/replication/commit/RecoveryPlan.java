@@ -18,6 +18,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,9 +47,14 @@ public record RecoveryPlan(SortedSet<PartitionId> further, List<BatchId> kept, L
         return promise != null && promise.voting().contains(electorate.partition());
     }
 
-    /** @param promises by member. They must {@link #suffice} */
+    /**
+     * @param promises by member. They must {@link #suffice}
+     * @param isWanted tells the batches to keep even if they cannot be committed yet, unless a later term was accepted
+     */
     public static RecoveryPlan of(
-            SortedMap<PartitionId, Electorate> electorates, SortedMap<Integer, BatchCall.Prepared> promises) {
+            SortedMap<PartitionId, Electorate> electorates,
+            SortedMap<Integer, BatchCall.Prepared> promises,
+            Predicate<BatchId> isWanted) {
         SequencedMap<BatchId, SortedMap<Integer, BatchCall.HeldHeader>> batches = new LinkedHashMap<>();
         promises.forEach((member, promise) -> promise.held()
                 .forEach(held -> batches.computeIfAbsent(held.header().id(), _ -> new TreeMap<>())
@@ -56,11 +62,15 @@ public record RecoveryPlan(SortedSet<PartitionId> further, List<BatchId> kept, L
         RecoveryPlan plan = new RecoveryPlan(new TreeSet<>(), new ArrayList<>(), new ArrayList<>());
         for (SortedMap<Integer, BatchCall.HeldHeader> holders : batches.sequencedValues()) {
             BatchHeader batch = holders.firstEntry().getValue().header();
+            boolean isTentative = holders.values().stream().anyMatch(BatchCall.HeldHeader::isTentative);
+            boolean isSpared = isTentative && isWanted.test(batch.id());
             if (batch.partitions().stream()
                     .map(partition -> electorates.get(partition))
-                    .allMatch(each -> each == null || mayBeCommitted(each, holders, promises))) {
+                    .allMatch(each -> each == null
+                            || (isOfLastTerm(each, holders, promises)
+                                    && (isSpared || mayHaveMajority(each, holders, promises))))) {
                 plan.kept.add(batch.id());
-            } else if (holders.values().stream().anyMatch(BatchCall.HeldHeader::isTentative)) {
+            } else if (isTentative) {
                 plan.doubtful.add(batch);
             } else {
                 continue;
@@ -70,7 +80,7 @@ public record RecoveryPlan(SortedSet<PartitionId> further, List<BatchId> kept, L
         return plan;
     }
 
-    private static boolean mayBeCommitted(
+    private static boolean isOfLastTerm(
             Electorate electorate,
             Map<Integer, BatchCall.HeldHeader> holders,
             Map<Integer, BatchCall.Prepared> promises) {
@@ -78,9 +88,15 @@ public record RecoveryPlan(SortedSet<PartitionId> further, List<BatchId> kept, L
         Term proposed = highest(
                 partition, holders.values().stream().map(held -> held.header().terms()));
         Term accepted = highest(partition, promises.values().stream().map(BatchCall.Prepared::accepted));
-        return !accepted.isAfter(proposed)
-                && !electorate.meetsEachMajority(
-                        member -> votes(promises.get(member), electorate) && !holders.containsKey(member));
+        return !accepted.isAfter(proposed);
+    }
+
+    private static boolean mayHaveMajority(
+            Electorate electorate,
+            Map<Integer, BatchCall.HeldHeader> holders,
+            Map<Integer, BatchCall.Prepared> promises) {
+        return !electorate.meetsEachMajority(
+                member -> votes(promises.get(member), electorate) && !holders.containsKey(member));
     }
 
     private static Term highest(PartitionId partition, Stream<Map<PartitionId, Term>> terms) {

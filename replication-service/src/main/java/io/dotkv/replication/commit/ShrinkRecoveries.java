@@ -80,7 +80,8 @@ public final class ShrinkRecoveries {
                                     new RecoveryCalls(electorates, clock, scheduler),
                                     new TreeSet<>(alike),
                                     HomeEpoch.NONE,
-                                    above -> counter = Math.max(counter, above) + 1)
+                                    above -> counter = Math.max(counter, above) + 1,
+                                    _ -> false)
                             .run()
                             .whenComplete((isDone, defect) -> {
                                 running--;

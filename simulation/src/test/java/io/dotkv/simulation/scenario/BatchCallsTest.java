@@ -145,6 +145,18 @@ class BatchCallsTest {
     }
 
     @Test
+    void aHomeKeepsItsNewBatchThatALaterTermHasOvertaken() {
+        write();
+        c.pass(SECOND);
+        List.of("n2", "n3").forEach(node -> call(node, prepare(c.layout().version(), Map.of())));
+
+        var script = client("n2").script(List.of("k"), keyspace -> ProgramClient.call(keyspace, List.of("append k !")));
+
+        assertThat(c.await(script)).isEqualTo(Reply.of(2));
+        assertThat(commits).containsExactly(Outcome.done(true));
+    }
+
+    @Test
     void aProgramWithACancelledTicketIsUndone() {
         cancelsFirstCommit = true;
         assertThatAScriptRunsAgain();

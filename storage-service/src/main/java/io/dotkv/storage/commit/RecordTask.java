@@ -54,6 +54,12 @@ final class RecordTask<T> implements Task {
         return sizeBytes;
     }
 
+    /** A batch is sealed in the term in which it has run, before a task can promise the next. */
+    @Override
+    public boolean followsClosingTasks() {
+        return stored == null;
+    }
+
     @Override
     public @Nullable Replica stage() {
         synchronized (held) {

@@ -363,11 +363,15 @@ public final class Shard {
         }
     }
 
-    private void closeRound() {
+    private void stageClosing() {
         if (!closing.isEmpty()) {
-            closing.forEach(this::stage);
+            closing.forEach(this::stageOne);
             closing.clear();
         }
+    }
+
+    private void closeRound() {
+        stageClosing();
         tellReads();
         if (isAnyBegun(Task::tellsWhenStaged)) {
             TaskNews.deliver(driver, begun, Task::staged);
@@ -440,6 +444,15 @@ public final class Shard {
     }
 
     private void stage(Task task) {
+        if (task.followsClosingTasks()) {
+            closing.add(task);
+            stageClosing();
+        } else {
+            stageOne(task);
+        }
+    }
+
+    private void stageOne(Task task) {
         if (reads.size() >= GROUP_TASKS || (!reads.isEmpty() && task.isLong())) {
             tellReads();
         }

@@ -65,6 +65,11 @@ public interface Task {
         return true;
     }
 
+    /** Whether the {@linkplain Shard#closingTasks closing tasks} so far are staged before this one. */
+    default boolean followsClosingTasks() {
+        return false;
+    }
+
     /** Whether the task is known to work on many elements. */
     default boolean isLong() {
         return false;

@@ -74,6 +74,11 @@ final class TracedTask implements Task {
     }
 
     @Override
+    public boolean followsClosingTasks() {
+        return task.followsClosingTasks();
+    }
+
+    @Override
     public boolean isRecorded() {
         return task.isRecorded();
     }
