@@ -110,7 +110,7 @@ final class BatchedCommit extends RunningCoordination<Runnable> {
             return;
         }
         CallTicket ticket = program.targets().needsTicket(origin)
-                ? homes.tickets().next(topology, epochs.get(epochs.firstKey()))
+                ? homes.tickets().next(topology, epochs.firstEntry().getValue())
                 : null;
         List<CallReceipt> receipts = Stream.concat(
                         commit.receipts().stream().map(ProgramTicket.Answered::receipt),
