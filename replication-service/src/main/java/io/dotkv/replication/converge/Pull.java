@@ -96,7 +96,7 @@ public final class Pull {
                 ReplicaClient.onEnd(
                         peer.pull(request(placement, ownNumber, clocks, wallMillis), this::take), answer -> {
                             if (answer instanceof Outcome.Refused<Integer>(Refusal busy)
-                            && busy.reason() == Refusal.Reason.OVERLOADED) {
+                                    && busy.reason() == Refusal.Reason.OVERLOADED) {
                                 withheld.addAll(shared);
                             }
                             end(answer);
