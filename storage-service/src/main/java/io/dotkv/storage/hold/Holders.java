@@ -137,7 +137,7 @@ public final class Holders {
 
     private static @Nullable Blocker latchOrClaim(Holds holds, Key key) {
         if (holds.latches().isHeld(key)) {
-            return holds.latches().blocker(key);
+            return holds.latches().blocker(key, 0);
         }
         return holds.claims().has(key) ? holds.claims().blocker(key) : null;
     }
@@ -158,7 +158,7 @@ public final class Holders {
         if (isUndoable ? holds.claims().has(key) : holds.claims().block(command)) {
             return holds.claims().blocker(key);
         } else if (isLatched) {
-            return holds.latches().blocker(key);
+            return holds.latches().blocker(key, holder);
         }
         Program program = programs.writerOf(key);
         if (program == null || ((isUndoable || !command.writes()) && program.isOpenFor(holder))) {

@@ -30,7 +30,8 @@ public final class Latches {
     private static final class Latch {
 
         final long holder;
-        final List<Runnable> waiting = new ArrayList<>(0);
+        final List<Runnable> programs = new ArrayList<>(0);
+        final List<Runnable> commands = new ArrayList<>(0);
         final List<Runnable> farWrites = new ArrayList<>(0);
         final long takenNanos;
         long untilNanos;
@@ -45,11 +46,14 @@ public final class Latches {
         }
 
         List<Runnable> wake() {
-            List<Runnable> woken = farWrites.isEmpty() && waiting.isEmpty()
+            List<Runnable> woken = farWrites.isEmpty() && commands.isEmpty() && programs.isEmpty()
                     ? List.of()
-                    : Stream.concat(farWrites.stream(), waiting.stream()).toList();
+                    : Stream.of(farWrites, commands, programs)
+                            .flatMap(List::stream)
+                            .toList();
             farWrites.clear();
-            waiting.clear();
+            commands.clear();
+            programs.clear();
             return woken;
         }
     }
@@ -191,13 +195,17 @@ public final class Latches {
         return waiters.get() > 0;
     }
 
-    /** What commands wait for on a latched key. They are woken at the next {@link #endDue} at the latest. */
-    public Blocker blocker(Key key) {
+    /**
+     * What requests wait for on a latched key. They are woken at the next {@link #endDue} at the latest.
+     *
+     * @param holder 0 for a command of no program. It is woken before the programs, each of which would latch the key
+     */
+    public Blocker blocker(Key key, long holder) {
         return new Blocker() {
             @Override
             public void await(Runnable task) {
                 waiters.incrementAndGet();
-                enqueue(key, task, latch -> latch.waiting);
+                enqueue(key, task, latch -> holder == 0 ? latch.commands : latch.programs);
             }
 
             @Override

@@ -136,7 +136,7 @@ final class CommandSteps {
 
     private @Nullable Execution onLatch(LatchRequest latch, StorageState.Found found) {
         Reply reply = LatchCalls.run(latch, request.holder(), found);
-        blocker = reply == null ? found.replica().holds().latches().blocker(latch.key()) : null;
+        blocker = reply == null ? found.replica().holds().latches().blocker(latch.key(), request.holder()) : null;
         return reply == null ? null : Execution.unchanged(reply);
     }
 
