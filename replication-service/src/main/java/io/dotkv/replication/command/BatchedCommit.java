@@ -50,7 +50,12 @@ final class BatchedCommit extends RunningCoordination<Runnable> {
     private final SortedMap<PartitionId, HomeEpoch> epochs;
     private final NodeId origin;
     private final Homes homes;
+
+    /** Until when the commit waits for replicas that cannot be reached. */
     private final long heldUntilNanos;
+
+    /** Until when a home that refuses is asked again. The rest of the time is for the last answer. */
+    private final long askedUntilNanos;
     /** The ticket of the call whose answer is awaited. */
     private final AtomicReference<@Nullable CallTicket> awaited = new AtomicReference<>();
 
@@ -71,6 +76,7 @@ final class BatchedCommit extends RunningCoordination<Runnable> {
         this.origin = writes.getFirst().origin();
         this.homes = program.targets().homes();
         this.heldUntilNanos = nowNanos + (commit.deadlineNanos() - nowNanos) / 2;
+        this.askedUntilNanos = nowNanos + (commit.deadlineNanos() - nowNanos) / 10 * 9;
     }
 
     /** @param epochs those of the partitions that the batch is to cover */
@@ -106,7 +112,7 @@ final class BatchedCommit extends RunningCoordination<Runnable> {
         Topology topology = Objects.requireNonNull(port.topology().get());
         Failure obstacle = program.begin(writes, topology);
         if (obstacle != null) {
-            askAgainOr(obstacle);
+            askAgainOr(obstacle, heldUntilNanos);
             return;
         }
         CallTicket ticket = program.targets().needsTicket(origin)
@@ -156,7 +162,7 @@ final class BatchedCommit extends RunningCoordination<Runnable> {
             case Outcome.Done<Boolean>(Boolean isCommitted) when isCommitted -> committed();
             case Outcome.Done<Boolean> _ -> undone();
             case Outcome.Refused<Boolean>(Refusal refusal) ->
-                askAgainOr(FailureMessages.refused(ProgramCommit.SUBJECT, origin, refusal));
+                askAgainOr(FailureMessages.refused(ProgramCommit.SUBJECT, origin, refusal), askedUntilNanos);
             case Outcome.Unknown<Boolean> _ ->
                 answer(program.unknown(Failure.Reason.LEVEL_LOST, origin + ": " + outcome.trouble()));
         }
@@ -186,8 +192,8 @@ final class BatchedCommit extends RunningCoordination<Runnable> {
                 ProgramCommit.undone("its writes at node " + origin + " were undone after a fault")));
     }
 
-    private void askAgainOr(Failure otherwise) {
-        if (port.admission().isClosed() || port.clock().monotonicNanos() - heldUntilNanos >= 0) {
+    private void askAgainOr(Failure otherwise, long untilNanos) {
+        if (port.admission().isClosed() || port.clock().monotonicNanos() - untilNanos >= 0) {
             answer(new Result.NotApplied<>(otherwise));
         } else {
             homes.refresh(epochs.firstKey());

@@ -27,6 +27,9 @@ final class BatchFlight {
     /** Those that have no room for the batch. */
     final BitSet full = new BitSet();
 
+    /** Those that have refused the batch because they or the home have yet to hear of a step of a move. */
+    final BitSet stale = new BitSet();
+
     final BitSet applied = new BitSet();
 
     /** By member, the partitions in which it had no vote when it took the batch. */

@@ -106,7 +106,7 @@ final class BatchRecovery {
                 partition -> electorates.put(partition, calls.electorates().of(partition)));
     }
 
-    private SortedSet<PartitionId> partitions() {
+    SortedSet<PartitionId> partitions() {
         return ImmutableSortedSet.copyOfSorted(electorates.navigableKeySet());
     }
 

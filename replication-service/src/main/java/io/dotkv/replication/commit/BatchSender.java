@@ -43,6 +43,9 @@ public final class BatchSender {
     /** News are repeated to a replica that has answered within this time. Its gets would wait for a recovery. */
     private static final long RECONNECT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /** For so long, a recovery of the home keeps a batch that the new term has overtaken. */
+    private static final long WANTED_NANOS = TimeUnit.SECONDS.toNanos(3);
+
     private static final long TAKE_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final long CALL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -51,7 +54,7 @@ public final class BatchSender {
     private final Recoveries recoveries;
     private final LinkedHashMap<BatchId, BatchFlight> flights = new LinkedHashMap<>();
 
-    /** When the batches began that a later term has just overtaken. */
+    /** The batches that a later term has just overtaken, with the time of that. */
     private final LinkedHashMap<BatchId, Long> outbidNanos = new LinkedHashMap<>();
 
     private final SortedMap<Integer, News> news = new TreeMap<>();
@@ -101,7 +104,7 @@ public final class BatchSender {
     }
 
     private void forgetOutbid(long nowNanos) {
-        outbidNanos.sequencedValues().removeIf(beganNanos -> nowNanos - beganNanos > PATIENCE_NANOS);
+        outbidNanos.sequencedValues().removeIf(sinceNanos -> nowNanos - sinceNanos > WANTED_NANOS);
     }
 
     /** Completes when the replicas have been told of all batches, or after a moment. */
@@ -248,6 +251,10 @@ public final class BatchSender {
 
     private void answered(BatchFlight flight, int member, Outcome<BatchCall.Ack> outcome, int round, long nowNanos) {
         flight.asked.clear(member);
+        flight.stale.set(
+                member,
+                outcome instanceof Outcome.Refused<BatchCall.Ack>(Refusal refusal)
+                        && refusal.reason() == Refusal.Reason.STALE_PLACEMENT);
         if (!(outcome instanceof Outcome.Refused) && !flight.reached.get(member)) {
             flight.reached.set(member);
             tell(flight, member, nowNanos);
@@ -279,7 +286,7 @@ public final class BatchSender {
                 giveUp(flight);
                 forgetOutbid(nowNanos);
                 if (!lacksRoom) {
-                    outbidNanos.put(flight.batch.id(), flight.beganNanos);
+                    outbidNanos.put(flight.batch.id(), nowNanos);
                 }
             }
             calls.add(() -> recoveries.refused(flight.batch.header()));
@@ -373,7 +380,9 @@ public final class BatchSender {
     private boolean mayProceed(BatchFlight flight, long nowNanos) {
         Electorates electorates = recoveries.electorates();
         return nowNanos - flight.beganNanos < CALL_NANOS
-                && flight.isCommittedBy(member ->
-                        electorates.responds(member) && (flight.holders.get(member) || flight.asked.get(member)));
+                && flight.isCommittedBy(member -> electorates.responds(member)
+                        && (flight.holders.get(member)
+                                || flight.asked.get(member)
+                                || (flight.phase == Phase.PROPOSED && flight.stale.get(member))));
     }
 }

@@ -1,8 +1,10 @@
 package io.dotkv.replication.commit;
 
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.Scheduler;
@@ -77,6 +79,12 @@ final class Recoveries {
 
     private long watchedMillis;
 
+    /**
+     * The batches of the last listing that this node was not sending. One listing is not enough to take an own batch
+     * for given up: the sender may not have got it yet, or may have ended it since.
+     */
+    private Set<BatchId> unsent = Set.of();
+
     private record Kind(List<Integer> members, Quorum joint, HomeEpoch epoch) {}
 
     Recoveries(Storage storage, RequestPorts port, Scheduler scheduler, Predicate<BatchId> isWanted) {
@@ -123,25 +131,43 @@ final class Recoveries {
         }
         isListing = true;
         long askedMillis = port.clock().wallMillis();
+        Set<BatchId> stillUnsent = ImmutableSet.copyOf(Sets.filter(unsent, id -> !isBeingSent.test(id)));
         ReplicaClient.onEnd(
                 storage.call(new BatchCall.ListHeld(port.clock().monotonicNanos() + OVERDUE_NANOS)),
                 outcome -> scheduler.execute(() -> {
                     isListing = false;
                     if (outcome instanceof Outcome.Done<List<BatchCall.HeldHeader>>(List<BatchCall.HeldHeader> all)) {
                         noteApplied(Lists.transform(all, held -> held.header().id()), askedMillis);
+                        all.forEach(held -> noteTerms(held.header()));
                         if (!all.isEmpty()) {
                             outdated.end(all, electorates());
                         }
-                        SortedMap<PartitionId, HomeEpoch> due = new TreeMap<>();
-                        all.stream()
-                                .filter(held -> !held.isOutdated())
-                                .filter(held -> !isBeingSent.test(held.header().id()) && isDue(held))
-                                .forEach(held -> held.header()
-                                        .partitions()
-                                        .forEach(partition -> due.put(partition, HomeEpoch.NONE)));
-                        begin(due);
+                        recoverDue(
+                                all.stream()
+                                        .filter(held -> !held.isOutdated()
+                                                && !isBeingSent.test(
+                                                        held.header().id()))
+                                        .toList(),
+                                stillUnsent);
                     }
                 }));
+    }
+
+    private void recoverDue(List<BatchCall.HeldHeader> undecided, Set<BatchId> unsentBefore) {
+        unsent = ImmutableSet.copyOf(
+                Lists.transform(undecided, held -> held.header().id()));
+        SortedMap<PartitionId, HomeEpoch> due = new TreeMap<>();
+        for (BatchCall.HeldHeader held : undecided) {
+            if ((!held.isTentative() || unsentBefore.contains(held.header().id())) && isDue(held)) {
+                held.header().partitions().forEach(partition -> due.put(partition, HomeEpoch.NONE));
+            }
+        }
+        begin(due);
+    }
+
+    /** A recovery whose first term is too low needs one more round trip. */
+    private void noteTerms(BatchHeader batch) {
+        batch.terms().values().forEach(term -> counter = Math.max(counter, term.counter()));
     }
 
     private void noteApplied(List<BatchId> held, long askedMillis) {
@@ -203,7 +229,7 @@ final class Recoveries {
             if (defect != null) {
                 LOG.error("The last commands of a home could not be recovered.", defect);
             } else if (isDone) {
-                partitions.forEach(partition -> recovered.put(partition, recovery.term()));
+                recovery.partitions().forEach(partition -> recovered.merge(partition, recovery.term(), Term::max));
                 opened.addAndGet(epoch.isNone() ? 0 : 1);
                 failedAfterNanos = 0;
                 failures = 0;

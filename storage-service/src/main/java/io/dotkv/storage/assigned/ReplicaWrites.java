@@ -1,5 +1,6 @@
 package io.dotkv.storage.assigned;
 
+import com.google.common.collect.Iterables;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.ElementRows;
@@ -23,7 +24,6 @@ import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.shard.Shard;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -32,6 +32,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -258,16 +259,20 @@ public final class ReplicaWrites {
                 return null;
             }
             if (rows.whole().isPresent()) {
+                programs.openAt(found.replica()).forEach(StagedProgram::holdUpCatchUp);
                 StagedProgram undecided = programs.undecidedAt(found.replica(), state::partitionOf);
                 return undecided == null
                         ? null
                         : undecided.beforeNextBatch(found.replica().holds());
             }
-            return rows.deltas().stream()
-                    .map(delta -> blocker(found, delta.key()))
-                    .filter(Objects::nonNull)
-                    .findFirst()
-                    .orElse(null);
+            List<Blocker> blockers = rows.deltas().stream()
+                    .flatMap(delta -> Stream.ofNullable(blocker(found, delta.key())))
+                    .toList();
+            if (!blockers.isEmpty()
+                    && !Iterables.all(rows.deltas(), found.replica().replicatedWrites()::hasWhole)) {
+                Iterables.filter(blockers, StagedProgram.class).forEach(StagedProgram::holdUpCatchUp);
+            }
+            return blockers.isEmpty() ? null : blockers.getFirst();
         }
 
         private void taken(Outcome<Integer> part) {

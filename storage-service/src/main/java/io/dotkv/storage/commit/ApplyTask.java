@@ -8,6 +8,7 @@ import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.hold.Blocker;
 import io.dotkv.storage.hold.Holders;
+import io.dotkv.storage.program.StagedProgram;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.shard.Shard;
@@ -86,6 +87,9 @@ final class ApplyTask implements Task {
             if (found != null
                     && blocker != null
                     && !found.replica().replicatedWrites().hasWhole(write.delta())) {
+                if (blocker instanceof StagedProgram program) {
+                    program.holdUpCatchUp();
+                }
                 blocker.await(this::submit);
                 return null;
             }

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 public final class HomeBatches {
     private static final long FULL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** A program that has waited so long for a recovery is undone, because the catch-up may wait for its rows. */
+    /** A program that has waited so long for a recovery is undone if the catch-up may be waiting for its rows. */
     private static final long TERM_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /** A larger program has a batch of its own. */
@@ -138,9 +138,10 @@ public final class HomeBatches {
         outbox.open(wanted);
     }
 
-    /** Undoes a program that has waited too long for a recovery, and returns whether it has. */
+    /** Undoes a program that may hold up a recovery, and returns whether it has. Its other parts may be committed. */
     private boolean givesWay(StagedProgram program) {
-        boolean isOverdue = program.awaitTerm(ports.clock().monotonicNanos()) >= TERM_WAIT_NANOS;
+        boolean isOverdue =
+                program.awaitTerm(ports.clock().monotonicNanos()) >= TERM_WAIT_NANOS && program.holdsUpCatchUp();
         if (isOverdue) {
             ports.programs().undo(program);
         }

@@ -53,6 +53,7 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
     private volatile boolean isSealed;
     private volatile boolean isInTheWay;
     private volatile boolean isWithdrawn;
+    private volatile boolean holdsUpCatchUp;
     private long heldBytes;
     private int idleTicks;
 
@@ -151,6 +152,15 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
     /** Whether a get or put has waited for the program. */
     public boolean isInTheWay() {
         return isInTheWay;
+    }
+
+    public void holdUpCatchUp() {
+        holdsUpCatchUp = true;
+    }
+
+    /** Whether a pull or batch with events that its replica lacks has waited for the program. */
+    public boolean holdsUpCatchUp() {
+        return holdsUpCatchUp;
     }
 
     void withdrawn() {
