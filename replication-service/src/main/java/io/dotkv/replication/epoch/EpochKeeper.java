@@ -3,7 +3,6 @@ package io.dotkv.replication.epoch;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Sets;
 import com.google.common.collect.Table;
-import io.dotkv.cluster.api.layout.Placement;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.ports.Scheduler;
@@ -35,6 +34,7 @@ final class EpochKeeper {
     private final HomeGroup group;
     private final Clock clock;
     private final Scheduler scheduler;
+    private final SharedPolls polls;
     private final EpochRounds rounds;
     private final HomeChanges.OfGroup changes;
     private final List<Runnable> waiting = new ArrayList<>();
@@ -42,7 +42,8 @@ final class EpochKeeper {
     private volatile boolean isOutdated;
     private Scheduler.Cancellable renewal = () -> {};
 
-    EpochKeeper(HomeGroup group, LeaseTable leases, ReplicationPorts ports, HomeChanges changes) {
+    EpochKeeper(HomeGroup group, LeaseTable leases, SharedPolls polls, ReplicationPorts ports, HomeChanges changes) {
+        this.polls = polls;
         this.group = group;
         this.clock = ports.clock();
         this.scheduler = ports.scheduler();
@@ -51,12 +52,7 @@ final class EpochKeeper {
                 new HomeObservations(
                         group.electorates().getFirst(),
                         group.topology().isGuest(),
-                        !group.topology()
-                                .agreement()
-                                .state()
-                                .layout()
-                                .which(Placement::isMoving)
-                                .isEmpty(),
+                        HomePace.of(group, leases.movedNanos(), clock.monotonicNanos()),
                         clock.monotonicNanos()),
                 leases);
         this.changes = changes.of(group);
@@ -82,10 +78,11 @@ final class EpochKeeper {
         }
     }
 
-    /** The keepers of a newer topology take over. */
-    void outdate() {
+    /** The keepers of a newer topology take over. Returns the partitions whose handover they have to finish. */
+    List<PartitionId> outdate() {
         isOutdated = true;
         wake();
+        return isRunning ? rounds.beingHandedOver() : List.of();
     }
 
     private void wake() {
@@ -136,7 +133,7 @@ final class EpochKeeper {
                         scheduler,
                         some -> group.majority().isReachedBy(some.answered())
                                 && afterWaking(poll.suffice(PollAnswers.of(group, some), clock.elapsedNanos())))
-                .call(responding, _ -> call)
+                .ask(responding, replica -> polls.call(group.replicas().get(replica), call))
                 .thenApply(all -> afterWaking(
                         poll.end(PollAnswers.of(group, all), sentNanos, clock.monotonicNanos(), clock.elapsedNanos())));
     }

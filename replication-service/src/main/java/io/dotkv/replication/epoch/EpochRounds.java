@@ -47,6 +47,7 @@ final class EpochRounds {
     /** What a majority has promised in the last step. The next poll asks for its leases, which saves a further one. */
     private Map<PartitionId, HomeEpoch> promised = Map.of();
 
+    private List<EpochPlan> lastPlans = List.of();
     private int roundsLeft;
     private Progress progress = Progress.NONE;
 
@@ -62,6 +63,7 @@ final class EpochRounds {
         this.group = electorates.getFirst();
         this.leases = leases;
         this.observations = observations;
+        this.pollNanos = leases.pollNanos();
     }
 
     /** A command has waited for this round. */
@@ -102,6 +104,7 @@ final class EpochRounds {
 
     List<EpochPlan> polled(LeasePoll.Ended poll, long responding, long nowNanos) {
         pollNanos = poll.tookNanos();
+        leases.pollTook(pollNanos);
         progress = poll.hasNewEpoch() ? Progress.MADE : Progress.NONE;
         observations.polled(responding, poll.tallies(), nowNanos);
         poll.tallies().stream()
@@ -113,7 +116,16 @@ final class EpochRounds {
     }
 
     private List<EpochPlan> plan(LeasePoll.Ended poll, long nowNanos) {
-        return EpochPlan.ofAll(poll.tallies(), observations.circumstances(poll, nowNanos), leases::latestOf);
+        lastPlans = EpochPlan.ofAll(poll.tallies(), observations.circumstances(poll, nowNanos), leases::latestOf);
+        return lastPlans;
+    }
+
+    /** A home that has resigned holds up the next step of a move, even if no command waits for its successor. */
+    List<PartitionId> beingHandedOver() {
+        return lastPlans.stream()
+                .filter(plan -> plan.step() == EpochPlan.Step.RESIGN || plan.predecessors() != 0)
+                .map(EpochPlan::partition)
+                .toList();
     }
 
     /** What the homes in force need before their first command. */

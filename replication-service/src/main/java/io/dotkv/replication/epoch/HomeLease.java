@@ -48,8 +48,11 @@ record HomeLease(
         return isWanted ? epoch : HomeEpoch.NONE;
     }
 
-    /** @param renewed the epoch for which the poll has asked for a lease */
-    HomeLease after(Poll next, HomeEpoch renewed, PromiseTally tally) {
+    /**
+     * @param renewed the epoch for which the poll has asked for a lease
+     * @param outlastsMoves whether a home that has caught up need not do so again after a step of a move
+     */
+    HomeLease after(Poll next, HomeEpoch renewed, PromiseTally tally, boolean outlastsMoves) {
         HomeEpoch found = tally.inForce();
         if (next.number < poll.number || (found.isNone() && !(next.isOver && tally.hasMajority()))) {
             return this;
@@ -64,7 +67,7 @@ record HomeLease(
                 !found.isNone() && found.equals(renewed),
                 tally.isServed(found) || tally.isAwaited(found),
                 tally.isEstablished() || (isEstablished && found.equals(epoch)),
-                isCaughtUp && version == placement && stillCounting.contains(epoch));
+                isCaughtUp && (outlastsMoves || version == placement) && stillCounting.contains(epoch));
     }
 
     HomeLease caughtUp(boolean isSo) {

@@ -24,11 +24,8 @@ final class HomeObservations {
     private static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long DRAIN_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(6);
 
-    /** Aligning epochs costs a home a recovery. So during moves it waits until the layout has been the same so long. */
-    private static final long CALM_NANOS = TimeUnit.SECONDS.toNanos(10);
-
     private final Electorate group;
-    private final long alignsFromNanos;
+    private final HomePace pace;
     private final boolean isGuest;
     private final long[] missedSinceNanos;
     private long missed;
@@ -46,12 +43,9 @@ final class HomeObservations {
     private long highestSinceNanos;
     private long drainBeganNanos;
 
-    /**
-     * @param isGuest whether the coordinator is in another region than the replicas
-     * @param hasMoves whether any partition of the layout moves
-     */
-    HomeObservations(Electorate group, boolean isGuest, boolean hasMoves, long nowNanos) {
-        this.alignsFromNanos = nowNanos + (hasMoves ? CALM_NANOS : 0);
+    /** @param isGuest whether the coordinator is in another region than the replicas */
+    HomeObservations(Electorate group, boolean isGuest, HomePace pace, long nowNanos) {
+        this.pace = pace;
         this.group = group;
         this.isGuest = isGuest;
         this.missedSinceNanos = new long[group.members().size()];
@@ -169,10 +163,21 @@ final class HomeObservations {
                         stopping,
                         partial,
                         behindAt(nowNanos) | (knowsWhoIsBehind(poll.sentNanos()) ? behind | doubted : 0),
-                        avoided),
+                        avoided,
+                        !pace.maySpread(nowNanos) && haveOneHome(poll.tallies())),
                 nowNanos - highestSinceNanos < PROPOSAL_NANOS + 2 * poll.tookNanos(),
                 poll.tookNanos() < EpochRequest.LEASE_NANOS,
                 stopping != 0 || drainedNanos < drainNanos || drainedNanos >= DRAIN_AGAIN_NANOS,
-                nowNanos - alignsFromNanos >= 0);
+                pace.mayAlign(nowNanos));
+    }
+
+    /** Programs rely on one home for the partitions of a group. */
+    private static boolean haveOneHome(List<PromiseTally> tallies) {
+        return tallies.stream()
+                        .filter(tally -> tally.isServed(tally.inForce()))
+                        .mapToInt(tally -> tally.inForce().home())
+                        .distinct()
+                        .count()
+                <= 1;
     }
 }

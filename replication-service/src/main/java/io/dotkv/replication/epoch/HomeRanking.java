@@ -2,14 +2,15 @@ package io.dotkv.replication.epoch;
 
 /**
  * Says which replica should be the home: the first in the order of preference among those with the least handicap. Each
- * component is the set of the replicas with one handicap, from the worst to the mildest.
+ * number is the set of the replicas with one handicap, from the worst to the mildest.
  *
  * @param stopping their processes are about to stop
  * @param partial they cannot be the home of all partitions of the group
  * @param behind they lack so many events that commands would wait long
  * @param avoided some coordinator has lately not reached them, or has found them behind
+ * @param keepsHome whether the order of preference alone replaces no home
  */
-record HomeRanking(long stopping, long partial, long behind, long avoided) {
+record HomeRanking(long stopping, long partial, long behind, long avoided, boolean keepsHome) {
 
     /**
      * The index of the best replica; -1 if none is ready.
@@ -27,7 +28,7 @@ record HomeRanking(long stopping, long partial, long behind, long avoided) {
         boolean stays = best < 0
                 || (present >= 0
                         && present < readers
-                        && handicap(best) > 0
+                        && (keepsHome || handicap(best) > 0)
                         && (handicap(best) == handicap(present) || (stopping >>> best & 1) != 0));
         return stays ? present : best;
     }

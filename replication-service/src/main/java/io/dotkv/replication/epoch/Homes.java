@@ -62,13 +62,18 @@ public final class Homes {
             } else if (topology == null) {
                 leases = new LeaseTable(newest.partitioning().partitions());
             }
-            leases.forgetServed();
+            leases.viewed(newest, clock.monotonicNanos());
             outdated = keepers;
             topology = newest;
             keepers = null;
         }
         if (outdated != null) {
-            Arrays.stream(outdated).filter(Objects::nonNull).distinct().forEach(EpochKeeper::outdate);
+            Arrays.stream(outdated)
+                    .filter(Objects::nonNull)
+                    .distinct()
+                    .forEach(keeper -> keeper.outdate().stream()
+                            .filter(partition -> newest.hasEpochs(partition, Consistency.DEFAULT))
+                            .forEach(this::refresh));
         }
     }
 
@@ -82,8 +87,10 @@ public final class Homes {
         if (made == null) {
             Topology newest = Objects.requireNonNull(topology);
             made = new EpochKeeper[newest.partitioning().partitions()];
-            for (HomeGroup group : HomeGroup.allOf(newest)) {
-                EpochKeeper keeper = new EpochKeeper(group, leases, ports, changes);
+            List<HomeGroup> groups = HomeGroup.allOf(newest);
+            SharedPolls polls = new SharedPolls(ports.scheduler(), groups.size() == 1 ? () -> 0 : leases::pollNanos);
+            for (HomeGroup group : groups) {
+                EpochKeeper keeper = new EpochKeeper(group, leases, polls, ports, changes);
                 for (Electorate each : group.electorates()) {
                     made[each.partition().number()] = keeper;
                 }

@@ -67,7 +67,7 @@ final class LeasePoll {
                     ? new PromiseTally(electorate, promises)
                     : tallies.getLast().next(electorate, promises);
             HomeEpoch renewed = renewals.get(at).expected();
-            leases.update(electorate.partition(), lease -> lease.after(poll, renewed, tally));
+            leases.polled(poll, renewed, tally);
             tallies.add(tally);
         }
         return tallies;

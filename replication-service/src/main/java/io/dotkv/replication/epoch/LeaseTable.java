@@ -1,6 +1,8 @@
 package io.dotkv.replication.epoch;
 
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.HomeEpoch;
 import java.util.Collections;
 import java.util.Map;
@@ -8,13 +10,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
-/** The {@link HomeLease} of each partition, which outlasts changes of the topology. Any thread. */
+/** The {@link HomeLease} of each partition, and what else outlasts changes of the topology. Any thread. */
 final class LeaseTable {
 
     private final AtomicReferenceArray<HomeLease> leases;
     private final AtomicLong polls = new AtomicLong();
     private final Map<Integer, HomeEpoch> latestByHome = new ConcurrentHashMap<>();
+    private volatile boolean outlastsMoves;
+    private volatile long pollNanos;
+    private volatile boolean isMoving;
+    private volatile @Nullable Long movedNanos;
 
     LeaseTable(int partitions) {
         this.leases = new AtomicReferenceArray<>(
@@ -27,6 +34,19 @@ final class LeaseTable {
 
     HomeLease update(PartitionId partition, UnaryOperator<HomeLease> change) {
         return leases.updateAndGet(partition.number(), change);
+    }
+
+    void polled(HomeLease.Poll poll, HomeEpoch renewed, PromiseTally tally) {
+        update(tally.electorate().partition(), lease -> lease.after(poll, renewed, tally, outlastsMoves));
+    }
+
+    /** How long the last poll of any group has taken. */
+    long pollNanos() {
+        return pollNanos;
+    }
+
+    void pollTook(long nanos) {
+        pollNanos = nanos;
     }
 
     /** The number of a poll that is about to begin. */
@@ -48,7 +68,19 @@ final class LeaseTable {
         return latestByHome.getOrDefault(home, HomeEpoch.NONE);
     }
 
-    void forgetServed() {
+    /** When the last topology with moves was replaced; null if there was none. */
+    @Nullable
+    Long movedNanos() {
+        return movedNanos;
+    }
+
+    void viewed(Topology topology, long nowNanos) {
+        if (isMoving) {
+            movedNanos = nowNanos;
+        }
+        isMoving = topology.agreement().state().layout().isMoving();
+        // The recovery of a home brings it all batches of its region, but a move can bring commands from another one.
+        outlastsMoves = topology.supports(Feature.BATCHES) && !topology.hasRegions();
         latestByHome.clear();
     }
 }

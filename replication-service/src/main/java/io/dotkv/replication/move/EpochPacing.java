@@ -38,7 +38,13 @@ final class EpochPacing {
     /** If long programs or a cut keep the epoch from following for this time, the move goes on all the same. */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
+    /**
+     * The time for a new home to recover and to run the commands that have waited, which a step would hold up again.
+     */
+    private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(3);
+
     private final ReplicationPorts ports;
+    private final SortedMap<PartitionId, Long> laggedNanos = new TreeMap<>();
     private final SortedMap<PartitionId, Long> heldSinceNanos = new TreeMap<>();
 
     /** A partition in one region, which has an epoch of its own. */
@@ -75,6 +81,9 @@ final class EpochPacing {
                         answer),
                 answers -> ports.scheduler().execute(() -> {
                     Set<PartitionId> held = lagging(topology, looks, GatheredAnswers.done(answers));
+                    held.forEach(each -> laggedNanos.put(each, nowNanos));
+                    laggedNanos.values().removeIf(lastNanos -> nowNanos - lastNanos >= REST_NANOS);
+                    held.addAll(laggedNanos.keySet());
                     held.removeIf(
                             each -> nowNanos - heldSinceNanos.computeIfAbsent(each, _ -> nowNanos) > PATIENCE_NANOS);
                     heldSinceNanos.keySet().retainAll(held);

@@ -158,8 +158,10 @@ class HomesTest {
         HomeEpoch later = new HomeEpoch(5, 1);
         c.lease(FIRST, later, 1, 3, 4);
         c.lease(SECOND, OF_N1, 1, 2, 3);
+        command(9_000);
+        assertThat(homes.epochOf(SECOND)).isEqualTo(OF_N1);
 
-        command(1_000);
+        command(6_000);
 
         assertThat(List.of(FIRST, SECOND)).map(homes::epochOf).containsOnly(later);
         assertThat(c.storage(3).acceptor(SECOND).hasEnded(OF_N1)).isFalse();
