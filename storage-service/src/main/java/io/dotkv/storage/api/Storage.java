@@ -70,7 +70,7 @@ public interface Storage extends AutoCloseable {
         return false;
     }
 
-    /** The format that a storage in another process had when it was last reached. Unknown before, and for any other. */
+    /** The format of a storage in another process. Unknown while it is not reached, since it may be upgraded then. */
     default int format() {
         return Feature.UNKNOWN_FORMAT;
     }

@@ -5,6 +5,7 @@ import static io.dotkv.storage.grpc.ExchangeTest.reasonOf;
 import static io.dotkv.storage.grpc.InProcess.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Row;
 import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Outcome;
@@ -50,6 +51,13 @@ class ExchangeBreaksTest {
         assertThat(outcomeOf(apply)).isInstanceOf(Outcome.Unknown.class);
         assertThat(heard.events()).singleElement().isInstanceOf(Outcome.Unknown.class);
         assertThat(both.remote.isReachable()).isFalse();
+    }
+
+    @Test
+    void theFormatOfAPeerEndsWithItsStream() {
+        assertThat(both.remote.format()).isEqualTo(Feature.CURRENT_FORMAT);
+        both.killServer();
+        assertThat(both.remote.format()).isEqualTo(Feature.UNKNOWN_FORMAT);
     }
 
     @Test

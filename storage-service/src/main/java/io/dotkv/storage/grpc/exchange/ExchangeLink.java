@@ -1,5 +1,6 @@
 package io.dotkv.storage.grpc.exchange;
 
+import io.dotkv.kernel.Feature;
 import io.dotkv.proto.storage.v1.StorageServiceGrpc;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.wire.Backoff;
@@ -92,7 +93,7 @@ public final class ExchangeLink implements ExchangeSession.Owner {
     }
 
     public int format() {
-        return format;
+        return isEstablished() ? format : Feature.UNKNOWN_FORMAT;
     }
 
     public boolean isBatching() {
