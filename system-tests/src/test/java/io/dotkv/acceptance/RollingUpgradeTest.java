@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dotkv.launcher.Run;
 import io.dotkv.proto.storage.v1.DescribeRequest;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Order;
@@ -39,11 +40,14 @@ final class RollingUpgradeTest {
                 node -> node.ofRelease(RELEASE)
                         .withRedis()
                         .withDefaultDeadline()
+                        .with("--redis-redeliver")
                         .start(),
                 "--partitions",
                 "16")) {
             Faults faults = new Faults(cluster.nodes(), random);
-            List<Workload> workloads = DrillTest.workloads(faults, seed);
+            List<Workload> workloads = new ArrayList<>(DrillTest.workloads(faults, seed));
+            workloads.add(new PoppedJobs(faults));
+            workloads.add(new DrawnTickets(faults));
             JobsInDatabases jobs = new JobsInDatabases(cluster.nodes());
 
             try (Clients clients = new Clients(workloads, random)) {
