@@ -40,6 +40,7 @@ public final class PromisingStorage extends UnreachableStorage {
     public boolean answersPulls = true;
     public boolean answersClocks = true;
     public int pullsToRefuse;
+    public int polls;
 
     private final PromisingCluster cluster;
     private final Map<PartitionId, EpochAcceptor> acceptors = new TreeMap<>();
@@ -62,6 +63,7 @@ public final class PromisingStorage extends UnreachableStorage {
     public <R> CompletionStage<Outcome<R>> call(StorageCall<R> call) {
         return switch (call) {
             case HomeCall.Poll poll -> {
+                polls++;
                 if (!answersPolls) {
                     yield new CompletableFuture<>();
                 }

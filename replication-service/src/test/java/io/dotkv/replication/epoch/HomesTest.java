@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dotkv.cluster.api.layout.Placement;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.PromisingCluster;
+import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.storage.api.HomeEpoch;
 import io.dotkv.storage.api.HomePromise;
@@ -165,6 +166,52 @@ class HomesTest {
 
         assertThat(List.of(FIRST, SECOND)).map(homes::epochOf).containsOnly(later);
         assertThat(c.storage(3).acceptor(SECOND).hasEnded(OF_N1)).isFalse();
+    }
+
+    @Test
+    void aStepOfAMoveNeedsNoFurtherCatchUp() {
+        command(1_000);
+        List.of(1, 2, 3, 4).forEach(member -> c.storage(member).answersClocks = false);
+        c.beginMove(FIRST, 1, 2, 4);
+
+        command(100);
+
+        assertThat(homeOf(FIRST)).isEqualTo("n1");
+    }
+
+    @Test
+    void groupsShareTheirPolls() {
+        c.beginMove(FIRST, 1, 3, 4);
+        c.advanceMove(FIRST);
+        c.advanceMove(FIRST);
+        command(1_000);
+        c.time.runFor(1_000 * MILLI);
+        c.storage(3).polls = 0;
+
+        command(100);
+
+        assertThat(List.of(FIRST, SECOND)).map(this::homeOf).doesNotContain("");
+        assertThat(c.storage(3).polls).isOne();
+    }
+
+    @Test
+    void homesSpreadOnlyAfterTheMoves() {
+        c.beginMove(FIRST, 1, 3, 4);
+        c.advanceMove(FIRST);
+        List<ReplicaClient> order = c.topology().ranked(SECOND, Consistency.DEFAULT);
+        c.lease(
+                SECOND,
+                new HomeEpoch(1, c.topology().layout().numberOf(order.getLast().node())),
+                1,
+                2,
+                3);
+        command(9_000);
+        assertThat(homeOf(SECOND)).isEqualTo(order.getLast().node().name());
+
+        c.advanceMove(FIRST);
+        command(9_000);
+
+        assertThat(homeOf(SECOND)).isEqualTo(order.getFirst().node().name());
     }
 
     /** Asks for the homes for so long, as commands do. */

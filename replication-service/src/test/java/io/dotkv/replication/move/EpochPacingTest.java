@@ -32,6 +32,13 @@ class EpochPacingTest {
     }
 
     @Test
+    void aNewHomeGetsTimeForItsRecovery() {
+        assertThat(phaseAfter(4, OLD, 1, 2, 3, 4)).isEqualTo(Phase.LEAVING);
+        assertThat(phaseAfter(2, OLD.next(2), 1, 2, 3, 4)).isEqualTo(Phase.LEAVING);
+        assertThat(phaseAfter(2, OLD.next(2), 1, 2, 3, 4)).isEqualTo(Phase.STABLE);
+    }
+
+    @Test
     void aPartitionWithoutCommandsIsNotHeldBack() {
         assertThat(phaseAfter(4, OLD)).isEqualTo(Phase.STABLE);
     }

@@ -81,6 +81,8 @@ class DrainBeforeMoveTest {
         }
         c.pass(5 * SECOND);
         c.awaitMoves();
+        // The homes spread after the moves.
+        c.pass(12 * SECOND);
 
         assertThat(c.node("n2").replication().home().changes().handovers()).isPositive();
         assertThat(drawn).noneMatch(reply -> !isPlanted && reply.contains("Failed"));

@@ -52,6 +52,7 @@ class OverloadedSurvivorsTest {
         return Stream.concat(
                 Stream.of(
                         Arguments.of(Trouble.RESETS, 0),
+                        Arguments.of(Trouble.REPLACEMENT, 2),
                         Arguments.of(Trouble.PARTIAL_CUT, 7),
                         Arguments.of(Trouble.PARTIAL_CUT, 8)),
                 IntStream.range(10, Soak.size(10, 30))
