@@ -96,6 +96,20 @@ class FreshElementsTest {
         assertThat(replicas.run(other, "lindex 0")).doesNotContain("old");
     }
 
+    /** Both replicas write the first row of one element. */
+    @ParameterizedTest
+    @CsvSource({"rpush, lset 0 new, llen, 140", "hset, hincrby new 1, hget new, 2"})
+    void anElementThatTwoHomesWriteIsMerged(String add, String write, String read, String merged) {
+        IntStream.range(0, 70).forEach(number -> run(home, add + " " + number + " v"));
+        replicas.pullAll();
+        run(other, write);
+        other.peer.write();
+
+        CommandedReplicas.apply(other, run(home, write));
+
+        assertThat(replicas.run(other, read)).containsExactly(merged);
+    }
+
     @ParameterizedTest
     @CsvSource({"lpush, 100", "rpush, 100", "rpush, 50"})
     void aPopOfAYoungListSendsBothReplicasAtMostAKilobyte(String push, int size) {

@@ -91,6 +91,18 @@ class OpenKeysTest {
         assertThat(run.atHome(".version")).isNotEqualTo(watched);
     }
 
+    @Test
+    void aKeyThatWasOnlyReadShowsTheNextWriteOfAnotherReplica() {
+        Run run = new Run(0, List.of(), true);
+        for (int size = 1; size <= 2; size++) {
+            run.run(run.other, "lpush a", null);
+            run.other.write();
+            run.home.pull(run.other);
+
+            assertThat(run.atHome("llen")).isEqualTo(Reply.of(size));
+        }
+    }
+
     private static final class Run {
         final Peer home = new Peer(1);
         final Peer other = new Peer(2);
