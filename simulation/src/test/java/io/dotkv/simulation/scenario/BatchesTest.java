@@ -242,6 +242,25 @@ class BatchesTest {
         assertThat(get).isCompletedWithValueMatching(Result.Done.class::isInstance);
     }
 
+    /** The put of another node reaches the home as a delta. */
+    @ParameterizedTest
+    @ValueSource(strings = {"n1", "n2"})
+    void aWaitingPutGoesBeforeTheNextBatch(String node) {
+        start(SimulatedCluster.Setup.of(3));
+        deaf = "n2";
+        c.node("n3").machine().disk().slowDown(200 * MILLI);
+        CompletionStage<Reply> first = begin("n1", "set first");
+        c.pass(10 * MILLI);
+        CompletionStage<Reply> next = begin("n1", "getset next");
+        c.pass(10 * MILLI);
+        var put = put(c.node(node), Consistency.QUORUM);
+        c.pass(10 * MILLI);
+        assertThat(first).isNotDone();
+
+        assertThat(c.await(next)).isEqualTo(Reply.text("put"));
+        c.done(put);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aBusyKeyStarvesNoPullToItsHome(boolean byScripts) {
@@ -301,6 +320,32 @@ class BatchesTest {
         c.settle();
         c.await(attempt("n1", "incr", true));
         assertThat(run("n1", "incr")).isEqualTo(Reply.of(2));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void aRetryWithARequestIdPopsOnceAfterATakeover(boolean isKept, boolean isMarked) {
+        start(SimulatedCluster.Setup.of(3));
+        run("n1", "rpush a b c");
+        losesBatches = !isKept;
+        losesNews = true;
+        var _ = attempt("n1", "lpop", false);
+        c.pass(20 * MILLI);
+        c.node("n1").kill();
+        endFaults();
+
+        assertThat(c.await(attempt("n3", "lpop", isMarked)))
+                .asString()
+                .contains(
+                        isKept
+                                ? "an earlier attempt was applied"
+                                : Reply.text("a").toString());
+
+        assertThat(run("n2", "llen")).isEqualTo(Reply.of(2));
+        c.node("n1").start();
+        c.settle();
+        c.await(attempt("n1", "lpop", true));
+        assertThat(run("n1", "lpop")).isEqualTo(Reply.text("b"));
     }
 
     @ParameterizedTest

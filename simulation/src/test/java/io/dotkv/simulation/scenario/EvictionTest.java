@@ -28,7 +28,9 @@ import io.dotkv.simulation.BatchFaults;
 import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
 import io.dotkv.simulation.TamperedCluster;
+import io.dotkv.simulation.TamperedStorage;
 import io.dotkv.simulation.machine.FaultHooks;
+import io.dotkv.storage.api.BatchCall;
 import io.dotkv.storage.api.Mutation;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Requests;
@@ -40,6 +42,7 @@ import io.dotkv.storage.api.engine.ForwardingEngine;
 import io.dotkv.storage.api.engine.Room;
 import io.dotkv.storage.api.strict.KeySpace;
 import io.dotkv.storage.api.strict.Transaction;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -53,6 +56,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -66,6 +70,9 @@ class EvictionTest {
     private boolean areViewsHeld;
     private String deaf = "";
     private Consumer<Victims.Victim> beforeEviction = _ -> {};
+    private boolean choosesVictims = true;
+    private final List<Runnable> stalledBatches = new ArrayList<>();
+    private boolean stallsBatches;
     private long commands;
 
     private final SimulatedCluster c =
@@ -82,17 +89,19 @@ class EvictionTest {
 
                 @Override
                 public Storage storage(NodeId node, Storage real) {
-                    return BatchFaults.losing(real, () -> node.name().equals(deaf))
+                    return BatchFaults.losing(stalling(real), () -> node.name().equals(deaf))
                             .on(Requests.Apply.class, call -> node.name().equals(deaf) ? lost() : real.call(call))
                             .on(Requests.ApplyAll.class, call -> node.name().equals(deaf) ? lost() : real.call(call))
                             .on(Requests.Absorb.class, call -> node.name().equals(deaf) ? lost() : real.call(call))
                             .on(
                                     Requests.ChooseVictims.class,
-                                    call -> real.call(call).whenComplete((outcome, _) -> {
-                                        if (outcome instanceof Outcome.Done<Victims>(Victims chosen)) {
-                                            chosen.keys().forEach(beforeEviction);
-                                        }
-                                    }));
+                                    call -> !choosesVictims
+                                            ? lost()
+                                            : real.call(call).whenComplete((outcome, _) -> {
+                                                if (outcome instanceof Outcome.Done<Victims>(Victims chosen)) {
+                                                    chosen.keys().forEach(beforeEviction);
+                                                }
+                                            }));
                 }
 
                 @Override
@@ -276,6 +285,41 @@ class EvictionTest {
         assertThat(rows()).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void anUndecidedEvictionTakesEffectBeforeTheTakeoverOrNever(boolean arrives, boolean isKilled) {
+        fill(CACHE, "k", 1, "");
+        choosesVictims = false;
+        limit(CACHE, EvictionPolicy.ALLKEYS_LRU, 1);
+        stallsBatches = true;
+        choosesVictims = true;
+        c.passUntil(() -> stalledBatches.size() == 2);
+        choosesVictims = false;
+        if (arrives) {
+            stalledBatches.forEach(Runnable::run);
+        }
+        c.pass(20 * MILLI);
+        assertThat(evicted()).isZero();
+        if (isKilled) {
+            n1.kill();
+        } else {
+            c.cut("n1", "n2", "n3");
+        }
+        stallsBatches = false;
+
+        int left = arrives ? 0 : 1;
+        var exists = c.done(begin(c.node("n2"), Command.of(Verbs.named("exists"), key(CACHE, "k0"))));
+        assertThat(exists.getFirst().orElseThrow().reply()).isEqualTo(Reply.of(left));
+
+        if (isKilled) {
+            n1.start();
+        }
+        c.heal();
+        c.pass(15 * SECOND);
+        assertThat(count(CACHE, "k", 1)).isEqualTo(left);
+        assertThat(rows()).hasSize(left);
+    }
+
     @Test
     void theHomeEvictsOnceForANodeThatIsTightAndWritersWaitForOneThatIsFull() {
         fill(CACHE, "k", 100, "");
@@ -290,6 +334,19 @@ class EvictionTest {
         beforeEviction = _ -> roomOfN3 = Room.UNLIMITED;
         fill(CACHE, "more", 20, "");
         assertThat(count(0, "k", 8)).isEqualTo(8);
+    }
+
+    /** A stalled batch reaches its replica when the test says so, and its home gets no answer. */
+    private Storage stalling(Storage real) {
+        return new TamperedStorage(real).on(BatchCall.Replicate.class, call -> {
+            if (!stallsBatches || call.batch() == null) {
+                return real.call(call);
+            }
+            stalledBatches.add(() -> {
+                var _ = real.call(call);
+            });
+            return new CompletableFuture<>();
+        });
     }
 
     private static <T> CompletionStage<Outcome<T>> lost() {
