@@ -260,8 +260,9 @@ final class CommandCoordination {
         if (!beginsNoMore && !(isUnchanged && sequence.operation().epochs() == null)) {
             fail(notDone(), isUnchanged ? 0 : executions.size());
         } else if (!beginsNoMore && sequence.operation().deadlineNanos() - nowNanos < FIRST_PAUSE_NANOS) {
-// No further run could be confirmed, so runs would follow each other until the timer rings.
-return List.of(pause()); }
+            // No further run could be confirmed, so runs would follow each other until the timer rings.
+            return List.of(pause());
+        }
         return step(new ArrayList<>(1), nowNanos);
     }
 

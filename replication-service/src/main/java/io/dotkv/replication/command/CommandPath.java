@@ -89,7 +89,9 @@ sealed interface CommandPath {
             return new Sequence(1);
         }
         // A split must first acquire latches, which costs a round trip. With only two commands, it would save no time.
-        List<Place> homes = CommandSplit.placesOfFirst(requests, targets::placeOf);
+        List<Place> homes = operation.staged() == null
+                ? CommandSplit.placesOfFirst(requests, targets::placeOf)
+                : CommandSplit.placesOfFirst(requests, targets::placeOfStep);
         return homes.size() > 2 && !homes.stream().allMatch(homes.getFirst()::equals)
                 ? new Split(homes)
                 : new Sequence(1);

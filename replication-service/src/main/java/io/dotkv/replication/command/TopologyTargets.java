@@ -238,4 +238,13 @@ record TopologyTargets(Topology topology, Consistency level, LagCheck lag, Homes
                                 ? ImmutableSet.copyOf(topology.ranked(partition, level))
                                 : ImmutableSet.of());
     }
+
+    /** The same for a command of a program. Two calls that reach one home side by side could begin two parts there. */
+    CommandPath.@Nullable Place placeOfStep(KeyRequest command) {
+        NodeId node = nodeOf(command);
+        PartitionId partition = partitionOf(command.key());
+        return node == null || (hasEpochs(partition) && homes.known(topology, partition) == null)
+                ? null
+                : new CommandPath.Place(node, ImmutableSet.of());
+    }
 }

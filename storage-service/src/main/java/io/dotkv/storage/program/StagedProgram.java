@@ -218,8 +218,9 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
         return hasId(id) && count == writes.size() - seals;
     }
 
+    /** Any write can name the program, because calls that run side by side can be answered in another order. */
     synchronized boolean hasId(ProgramId id) {
-        return !writes.isEmpty() && id.equals(ProgramId.of(writes.getFirst().delta()));
+        return Iterables.any(writes, write -> id.equals(ProgramId.of(write.delta())));
     }
 
     /** Whether the program is committed, and waits for a second replica. */

@@ -311,7 +311,7 @@ public final class StagedPrograms implements Holders.Programs {
 
     /**
      * Stages the commit of a program, for a task that runs at all shards of the program. Returns false if the program
-     * has ended already, or if it is undone instead because the commit names another first write, or another number of
+     * has ended already, or if it is undone instead because the commit names another write, or another number of
      * writes, than the program has here.
      */
     public boolean stageCommit(StagedProgram program, HomeCall.Commit commit) {
