@@ -329,12 +329,16 @@ class ProgramsTest {
 
     /** @param name of the script; empty for a transaction */
     private Reply incrementAllAnd(Bytes name, Runnable beforeCommit) {
+        CompletableFuture<Reply> written = new CompletableFuture<>();
         CompletableFuture<Void> computed = new CompletableFuture<>();
         CompletionStage<Reply> script = first.script(
                 name,
                 KEYS,
-                keyspace -> each(keyspace, "incr", KEYS).thenCompose(last -> computed.thenApply(_ -> last)));
-        c.pass(50 * MILLI);
+                keyspace -> each(keyspace, "incr", KEYS).thenCompose(last -> {
+                    written.complete(last);
+                    return computed.thenApply(_ -> last);
+                }));
+        c.await(written);
         beforeCommit.run();
         computed.complete(null);
         return c.await(script);
