@@ -5,6 +5,7 @@ import com.google.common.collect.Iterables;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.KeyRequest;
+import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.encoding.MalformedException;
@@ -100,6 +101,11 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
     /** The call that is under way, and the event that ends it if its replica stops answering heartbeats. */
     private record Awaited(ReplicaClient replica, long sentNanos, boolean hasTicket, Runnable onSilence) {}
 
+    /** The last catch-up, with the start of its last attempt. */
+    private volatile @Nullable RunningCatchUp catchingUp;
+
+    private record RunningCatchUp(Awaited call, Key key, long triedNanos, Consumer<Topology> attempt) {}
+
     private PendingCommands(
             CommandSequence sequence, TopologyTargets targets, long sizeBytes, RequestPorts port, StrayLatches strays) {
         super("coordinate commands", port);
@@ -188,6 +194,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
                 && giveUp(call)) {
             call.onSilence.run();
         }
+        hedgeCatchUp(nowNanos);
         decide(List::of, nextLookNanos(nowNanos));
     }
 
@@ -487,21 +494,49 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
     }
 
     private void catchUp(CommandEffect.CatchUp call) {
-        Topology topology = targets.topology();
-        Awaited answer = await(topology.replica(call.node()), this::proceed);
-        var _ = KeyCatchUp.of(call.key(), call.requestId(), operation, answer.replica, topology, port)
-                .thenAccept(earlier -> answered(answer, () -> coordination.caughtUp(call.node(), earlier)));
+        Awaited answer = await(targets.topology().replica(call.node()), this::proceed);
+        tryCatchUp(answer, call.key(), targets.topology(), topology -> {
+            var _ = KeyCatchUp.of(call.key(), call.requestId(), operation, answer.replica, topology, port)
+                    .thenAccept(earlier -> answered(answer, () -> coordination.caughtUp(call.node(), earlier)));
+        });
     }
 
     private void catchUpExpiry(CommandEffect.CatchUpExpiry call) {
-        Topology topology = targets.topology();
-        Awaited answer = await(topology.replica(call.node()), this::proceed);
-        var _ = ExpiryCatchUp.of(
-                        call.key(), operation.level(), false, operation.deadlineNanos(), answer.replica, topology, port)
-                .thenAccept(mayGoOn -> answered(
-                        answer,
-                        () -> coordination.expiryCaughtUp(
-                                call.node(), mayGoOn, port.clock().monotonicNanos())));
+        Awaited answer = await(targets.topology().replica(call.node()), this::proceed);
+        tryCatchUp(answer, call.key(), targets.topology(), topology -> {
+            var _ = ExpiryCatchUp.of(
+                            call.key(),
+                            operation.level(),
+                            false,
+                            operation.deadlineNanos(),
+                            answer.replica,
+                            topology,
+                            port)
+                    .thenAccept(mayGoOn -> answered(
+                            answer,
+                            () -> coordination.expiryCaughtUp(
+                                    call.node(), mayGoOn, port.clock().monotonicNanos())));
+        });
+    }
+
+    private void tryCatchUp(Awaited call, Key key, Topology topology, Consumer<Topology> attempt) {
+        catchingUp = new RunningCatchUp(call, key, port.clock().monotonicNanos(), attempt);
+        attempt.accept(topology);
+    }
+
+    /**
+     * A catch-up may wait for a replica that has failed, although another one has become usable since. So a further
+     * attempt runs beside it, and the first to end counts.
+     */
+    private void hedgeCatchUp(long nowNanos) {
+        RunningCatchUp last = catchingUp;
+        if (last == null || nowNanos - last.triedNanos <= OVERDUE_NANOS || !last.call.equals(awaited.get())) {
+            return;
+        }
+        Topology newest = Objects.requireNonNull(port.topology().get());
+        if (!Iterables.all(newest.ranked(newest.partitionOf(last.key), operation.level()), ReplicaClient::responds)) {
+            tryCatchUp(last.call, last.key, newest, last.attempt);
+        }
     }
 
     private void pause(long nanos) {
