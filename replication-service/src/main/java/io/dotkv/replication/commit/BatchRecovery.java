@@ -222,26 +222,28 @@ final class BatchRecovery {
         for (BatchId id : Iterables.filter(kept, each -> !holds(member, each))) {
             int holder = holds(own, id) ? own : Iterables.find(promises.keySet(), other -> holds(other, id));
             CompletableFuture<Boolean> isSmall = new CompletableFuture<>();
-            restored.add(mayFetch.thenCompose(_ -> calls.call(holder, new BatchCall.Fetch(id, deadlineNanos)))
-                    .thenComposeAsync(
-                            fetched -> {
-                                if (!(fetched instanceof Outcome.Done<Optional<CommandBatch>>(var batch))
-                                        || batch.isEmpty()) {
-                                    return CompletableFuture.completedFuture(Outcome.done(false));
-                                } else if (!batch.get().isLarge()) {
-                                    isSmall.complete(true);
-                                }
-                                return calls.call(
-                                        member,
-                                        new BatchCall.Restore(
-                                                topology.placement(),
-                                                batch.get().in(proposed),
-                                                deadlineNanos));
-                            },
-                            calls.scheduler()::execute));
+            restored.add(mayFetch.thenComposeAsync(_ -> fetch(holder, id), calls.scheduler()::execute)
+                    .thenCompose(batch -> {
+                        if (batch.isEmpty()) {
+                            return CompletableFuture.completedFuture(Outcome.done(false));
+                        } else if (!batch.get().isLarge()) {
+                            isSmall.complete(true);
+                        }
+                        return calls.call(
+                                member,
+                                new BatchCall.Restore(
+                                        topology.placement(), batch.get().in(proposed), deadlineNanos));
+                    }));
             mayFetch = CompletableFuture.anyOf(isSmall, restored.getLast());
         }
         return CompletableFuture.allOf(restored.toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Gives nothing if the holder fails, so that the next recovery can begin. */
+    private CompletionStage<Optional<CommandBatch>> fetch(int holder, BatchId id) {
+        BatchCall.Fetch call = new BatchCall.Fetch(id, calls.deadlineNanos());
+        return calls.ask(List.of(holder), member -> calls.call(member, call), _ -> false)
+                .thenApply(answers -> answers.getOrDefault(holder, Optional.empty()));
     }
 
     private CompletionStage<Boolean> commit(RecoveryPlan plan, SortedMap<Integer, BatchCall.Accepted> accepted) {

@@ -32,6 +32,7 @@ final class Canvass<T> {
     private final CompletableFuture<Canvass<T>> ended = new CompletableFuture<>();
     private Scheduler.Cancellable alarm = () -> {};
     private long awaited;
+    private long required;
     private long looksLeft = PATIENCE_NANOS / LOOK_NANOS;
 
     /** @param suffices is asked after each answer but the last */
@@ -40,6 +41,12 @@ final class Canvass<T> {
         this.scheduler = scheduler;
         this.suffices = suffices;
         this.outcomes = new ArrayList<>(Collections.nCopies(group.replicas().size(), Outcome.unknown("no answer")));
+    }
+
+    /** Lets the question end when this replica does not respond, because the others cannot answer without it. */
+    Canvass<T> requiring(int replica) {
+        required |= 1L << replica;
+        return this;
     }
 
     /** Makes one call at each replica of a set. These calls do not count against the limits of requests. */
@@ -72,7 +79,8 @@ final class Canvass<T> {
     }
 
     private void look() {
-        awaited &= group.responding();
+        long responding = group.responding();
+        awaited &= (required & ~responding) == 0 ? responding : 0;
         if (awaited == 0 || --looksLeft <= 0) {
             ended.complete(this);
         } else {

@@ -111,12 +111,13 @@ final class EpochRounds {
                 .filter(tally -> tally.isServed(tally.inForce()))
                 .map(PromiseTally::inForce)
                 .distinct()
-                .forEach(leases::served);
+                .forEach(epoch -> leases.served(epoch, nowNanos));
         return plan(poll, nowNanos);
     }
 
     private List<EpochPlan> plan(LeasePoll.Ended poll, long nowNanos) {
-        lastPlans = EpochPlan.ofAll(poll.tallies(), observations.circumstances(poll, nowNanos), leases::latestOf);
+        lastPlans = EpochPlan.ofAll(
+                poll.tallies(), observations.circumstances(poll, nowNanos), home -> leases.settledOf(home, nowNanos));
         return lastPlans;
     }
 

@@ -170,6 +170,7 @@ final class HomeCatchUp {
                         some -> lacking.stream()
                                 .allMatch(partition -> Objects.requireNonNull(donors.get(partition))
                                         .isReachedBy(some.answered() | covered.getOrDefault(partition, 0L))))
+                .requiring(home)
                 .ask(group.which(donor -> !byDonor.get(donor).isEmpty()), donor -> {
                     CompletableFuture<Outcome<Boolean>> ended = new CompletableFuture<>();
                     pulls.add(new Pull(

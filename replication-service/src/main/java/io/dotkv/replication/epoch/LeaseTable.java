@@ -7,6 +7,7 @@ import io.dotkv.storage.api.HomeEpoch;
 import java.util.Collections;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.UnaryOperator;
@@ -15,9 +16,13 @@ import org.jspecify.annotations.Nullable;
 /** The {@link HomeLease} of each partition, and what else outlasts changes of the topology. Any thread. */
 final class LeaseTable {
 
+    private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(6);
+
     private final AtomicReferenceArray<HomeLease> leases;
     private final AtomicLong polls = new AtomicLong();
     private final Map<Integer, HomeEpoch> latestByHome = new ConcurrentHashMap<>();
+    private final Map<Integer, Long> risenNanosByHome = new ConcurrentHashMap<>();
+    private volatile long settleNanos;
     private volatile boolean outlastsMoves;
     private volatile long pollNanos;
     private volatile boolean isMoving;
@@ -59,13 +64,25 @@ final class LeaseTable {
     }
 
     /** Notes an epoch that a home serves. */
-    void served(HomeEpoch epoch) {
+    void served(HomeEpoch epoch, long nowNanos) {
+        if (epoch.isAfter(latestByHome.getOrDefault(epoch.home(), epoch))) {
+            risenNanosByHome.put(epoch.home(), nowNanos);
+        }
         latestByHome.merge(epoch.home(), epoch, HomeEpoch::max);
     }
 
     /** The latest epoch that the member with this number has served in any partition. */
     HomeEpoch latestOf(int home) {
         return latestByHome.getOrDefault(home, HomeEpoch.NONE);
+    }
+
+    /**
+     * The epoch that all partitions of a home should get; none while its latest one is new. The recoveries for that
+     * epoch would slow down a takeover, and hold up the commands of partitions that the fault has not hit.
+     */
+    HomeEpoch settledOf(int home, long nowNanos) {
+        Long risenNanos = risenNanosByHome.get(home);
+        return risenNanos != null && nowNanos - risenNanos < settleNanos ? HomeEpoch.NONE : latestOf(home);
     }
 
     /** When the last topology with moves was replaced; null if there was none. */
@@ -81,6 +98,7 @@ final class LeaseTable {
         isMoving = topology.agreement().state().layout().isMoving();
         // The recovery of a home brings it all batches of its region, but a move can bring commands from another one.
         outlastsMoves = topology.supports(Feature.BATCHES) && !topology.hasRegions();
+        settleNanos = topology.supports(Feature.BATCHES) ? SETTLE_NANOS : 0;
         latestByHome.clear();
     }
 }

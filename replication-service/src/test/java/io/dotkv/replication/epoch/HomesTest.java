@@ -116,6 +116,20 @@ class HomesTest {
         assertThat(homeOf(SECOND)).isEqualTo("n2");
     }
 
+    @Test
+    void aHomeThatFailsDuringItsCatchUpIsReplacedAtOnce() {
+        c.storage(1).lacking.add(FIRST);
+        List.of(2, 3).forEach(member -> c.storage(member).answersPulls = false);
+        command(300);
+        assertThat(promised(FIRST)).isEqualTo(OF_N1);
+        assertThat(homeOf(FIRST)).isEmpty();
+        c.storage(1).isUp = false;
+
+        command(1_000);
+
+        assertThat(homeOf(FIRST)).isEqualTo("n2");
+    }
+
     private void beginAtN2WithEventsThatN1Lacks() {
         c.lease(FIRST, OF_N2, 1, 2, 3);
         c.lease(SECOND, OF_N2, 1, 2, 3);
@@ -166,6 +180,26 @@ class HomesTest {
 
         assertThat(List.of(FIRST, SECOND)).map(homes::epochOf).containsOnly(later);
         assertThat(c.storage(3).acceptor(SECOND).hasEnded(OF_N1)).isFalse();
+    }
+
+    @Test
+    void aNewEpochOfAHomeLeavesItsOtherPartitionsAloneAtFirst() {
+        c.beginMove(FIRST, 1, 3, 4);
+        c.advanceMove(FIRST);
+        c.advanceMove(FIRST);
+        List.of(2, 3, 4).forEach(member -> c.storage(member).standing = HomePromise.Standing.CATCHING_UP);
+        c.lease(FIRST, OF_N1, 1, 3, 4);
+        c.lease(SECOND, OF_N1, 1, 2, 3);
+        command(20_000);
+        c.time.runFor(1_000 * MILLI);
+        HomeEpoch later = new HomeEpoch(5, 1);
+        c.lease(FIRST, later, 1, 3, 4);
+
+        command(5_000);
+        assertThat(List.of(FIRST, SECOND)).map(homes::epochOf).containsExactly(later, OF_N1);
+
+        command(2_000);
+        assertThat(homes.epochOf(SECOND)).isEqualTo(later);
     }
 
     @Test
