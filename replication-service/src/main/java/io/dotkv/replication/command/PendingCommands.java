@@ -104,7 +104,10 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
     /** The last catch-up, with the start of its last attempt. */
     private volatile @Nullable RunningCatchUp catchingUp;
 
-    private record RunningCatchUp(Awaited call, Key key, long triedNanos, Consumer<Topology> attempt) {}
+    private record RunningCatchUp(
+            Awaited call, Key key, long triedNanos, Function<Topology, CompletionStage<CatchUpEnd>> attempt) {}
+
+    private record CatchUpEnd(boolean hasSucceeded, Supplier<List<CommandEffect>> event) {}
 
     private PendingCommands(
             CommandSequence sequence, TopologyTargets targets, long sizeBytes, RequestPorts port, StrayLatches strays) {
@@ -494,48 +497,59 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
     }
 
     private void catchUp(CommandEffect.CatchUp call) {
-        Awaited answer = await(targets.topology().replica(call.node()), this::proceed);
-        tryCatchUp(answer, call.key(), targets.topology(), topology -> {
-            var _ = KeyCatchUp.of(call.key(), call.requestId(), operation, answer.replica, topology, port)
-                    .thenAccept(earlier -> answered(answer, () -> coordination.caughtUp(call.node(), earlier)));
-        });
+        ReplicaClient replica = targets.topology().replica(call.node());
+        beginCatchUp(
+                replica,
+                call.key(),
+                topology -> KeyCatchUp.of(call.key(), call.requestId(), operation, replica, topology, port)
+                        .thenApply(end -> new CatchUpEnd(
+                                end.isCopied(), () -> coordination.caughtUp(call.node(), end.earlier()))));
     }
 
     private void catchUpExpiry(CommandEffect.CatchUpExpiry call) {
-        Awaited answer = await(targets.topology().replica(call.node()), this::proceed);
-        tryCatchUp(answer, call.key(), targets.topology(), topology -> {
-            var _ = ExpiryCatchUp.of(
-                            call.key(),
-                            operation.level(),
-                            false,
-                            operation.deadlineNanos(),
-                            answer.replica,
-                            topology,
-                            port)
-                    .thenAccept(mayGoOn -> answered(
-                            answer,
-                            () -> coordination.expiryCaughtUp(
-                                    call.node(), mayGoOn, port.clock().monotonicNanos())));
-        });
+        ReplicaClient replica = targets.topology().replica(call.node());
+        beginCatchUp(
+                replica,
+                call.key(),
+                topology -> ExpiryCatchUp.of(
+                                call.key(),
+                                operation.level(),
+                                false,
+                                operation.deadlineNanos(),
+                                replica,
+                                topology,
+                                port)
+                        .thenApply(mayGoOn -> new CatchUpEnd(
+                                mayGoOn,
+                                () -> coordination.expiryCaughtUp(
+                                        call.node(), mayGoOn, port.clock().monotonicNanos()))));
     }
 
-    private void tryCatchUp(Awaited call, Key key, Topology topology, Consumer<Topology> attempt) {
-        catchingUp = new RunningCatchUp(call, key, port.clock().monotonicNanos(), attempt);
-        attempt.accept(topology);
+    private void beginCatchUp(ReplicaClient replica, Key key, Function<Topology, CompletionStage<CatchUpEnd>> attempt) {
+        Awaited call = await(replica, this::proceed);
+        catchingUp = new RunningCatchUp(call, key, call.sentNanos, attempt);
+        var _ = attempt.apply(targets.topology()).thenAccept(end -> answered(call, end.event));
     }
 
     /**
-     * A catch-up may wait for a replica that has failed, although another one has become usable since. So a further
-     * attempt runs beside it, and the first to end counts.
+     * A catch-up may wait for a replica that has failed, although another one has become usable since. So further
+     * attempts run beside it, ever more seldom, and count if they succeed.
      */
     private void hedgeCatchUp(long nowNanos) {
         RunningCatchUp last = catchingUp;
-        if (last == null || nowNanos - last.triedNanos <= OVERDUE_NANOS || !last.call.equals(awaited.get())) {
+        if (last == null
+                || nowNanos - last.triedNanos <= Math.max(OVERDUE_NANOS, last.triedNanos - last.call.sentNanos)
+                || !last.call.equals(awaited.get())) {
             return;
         }
         Topology newest = Objects.requireNonNull(port.topology().get());
         if (!Iterables.all(newest.ranked(newest.partitionOf(last.key), operation.level()), ReplicaClient::responds)) {
-            tryCatchUp(last.call, last.key, newest, last.attempt);
+            catchingUp = new RunningCatchUp(last.call, last.key, nowNanos, last.attempt);
+            var _ = last.attempt.apply(newest).thenAccept(end -> {
+                if (end.hasSucceeded) {
+                    answered(last.call, end.event);
+                }
+            });
         }
     }
 

@@ -29,6 +29,9 @@ public final class KeyCatchUp {
     private final Topology topology;
     private final RequestPorts port;
 
+    /** @param isCopied whether the replica has taken the row of a quorum */
+    public record Ended(EarlierAttempt earlier, boolean isCopied) {}
+
     /** @param requestId empty if no earlier attempt is looked for */
     private KeyCatchUp(Key key, String requestId, QuorumCopy copy, Topology topology, RequestPorts port) {
         this.key = key;
@@ -42,7 +45,9 @@ public final class KeyCatchUp {
     public static CompletionStage<EarlierAttempt> of(
             Operation.Write write, ReplicaClient replica, Topology topology, RequestPorts port) {
         QuorumCopy copy = new QuorumCopy(write.level(), write.isSloppy(), write.deadlineNanos(), topology, port);
-        return new KeyCatchUp(write.key(), write.requestId(), copy, topology, port).start(replica);
+        return new KeyCatchUp(write.key(), write.requestId(), copy, topology, port)
+                .start(replica)
+                .thenApply(Ended::earlier);
     }
 
     /**
@@ -50,7 +55,7 @@ public final class KeyCatchUp {
      *
      * @param requestId the id of the command; empty if the command can have no earlier attempt
      */
-    public static CompletionStage<EarlierAttempt> of(
+    public static CompletionStage<Ended> of(
             Key key,
             String requestId,
             RunCommands commands,
@@ -61,16 +66,17 @@ public final class KeyCatchUp {
         return new KeyCatchUp(key, requestId, copy, topology, port).start(replica);
     }
 
-    private CompletionStage<EarlierAttempt> start(ReplicaClient replica) {
+    private CompletionStage<Ended> start(ReplicaClient replica) {
         EarlierAttempt unanswered =
                 copy.needsQuorum() && !requestId.isEmpty() ? NotFound.UNANSWERED : NotFound.UNCHECKED;
         return copy.read(key).thenCompose(joined -> {
             if (joined.isEmpty()) {
-                return CompletableFuture.completedFuture(unanswered);
+                return CompletableFuture.completedFuture(new Ended(unanswered, false));
             }
             CompletionStage<EarlierAttempt> found = ask(joined.get().answeredBy(), replica.node())
                     .thenApply(earlier -> earlier == NotFound.UNANSWERED ? unanswered : earlier);
-            return copy.send(key, joined.get().row(), replica).thenCompose(_ -> found);
+            return copy.send(key, joined.get().row(), replica)
+                    .thenCombine(found, (isCopied, earlier) -> new Ended(earlier, isCopied));
         });
     }
 
