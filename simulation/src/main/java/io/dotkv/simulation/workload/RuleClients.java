@@ -26,7 +26,7 @@ import java.util.concurrent.CompletionStage;
  */
 public final class RuleClients implements CheckedClients {
     /** No other clients use it. */
-    static final int DATABASE = 9;
+    static final int DATABASE = 10;
 
     private static final long CALL_NANOS = 5_000 * ClientPorts.MILLI;
 
