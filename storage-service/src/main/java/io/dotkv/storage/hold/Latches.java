@@ -255,6 +255,11 @@ public final class Latches {
         return isExpired;
     }
 
+    /** Whether a latch of any holder was found expired after this time. */
+    public synchronized boolean hasExpiredSince(long nanos) {
+        return hasAnyExpired && expiredNanos - nanos > 0;
+    }
+
     /** For how long no latch of any holder has expired. */
     public synchronized long unexpiredNanos(long nowNanos) {
         held.sequencedValues().forEach(latch -> noteIfExpired(latch, nowNanos));

@@ -71,6 +71,8 @@ final class CommandTask implements Task {
     /** What the first request waits for, until the task has its next turn. */
     private @Nullable Blocker awaited;
 
+    private long awaitedSinceNanos;
+
     record Shared(
             Quarantine quarantine,
             RecentExecutions recent,
@@ -183,11 +185,17 @@ final class CommandTask implements Task {
 
     @Override
     public @Nullable Replica stage() {
+        boolean mayBeOrphan = mayBeOrphan();
         endWait();
         StorageState state = first.state();
         Actor own = state.actor();
         if (own == null || first.shard().isExpired(request.deadlineNanos())) {
             answer.complete(Outcome.refused(own == null ? state.withoutBoot() : state.expired()));
+            return null;
+        }
+        if (mayBeOrphan) {
+            answer.complete(Outcome.refused(
+                    state.refuseHere(Refusal.Reason.OVERLOADED, "a latch has expired while the call waited")));
             return null;
         }
         CallTicket ticket = request.ticket();
@@ -233,6 +241,7 @@ final class CommandTask implements Task {
             answer.complete(Outcome.refused(refusal));
         } else if (done.isEmpty()) {
             awaited = steps.blocker();
+            awaitedSinceNanos = first.shard().clock().monotonicNanos();
             awaited.await(this::resume);
         } else if (batch != null && steps.hasJoined()) {
             first.shard().holdReplies(replyBytes);
@@ -274,6 +283,17 @@ final class CommandTask implements Task {
             count--;
         }
         return done.subList(0, count);
+    }
+
+    /**
+     * Whether the call of a program may be from a node that has failed while the call waited. Each such call would
+     * latch its key for a whole lease, one after the other. So it is refused, and a live sender repeats it.
+     */
+    private boolean mayBeOrphan() {
+        return awaited != null
+                && request.holder() != 0
+                && !request.mode().epoch().isNone()
+                && first.replica().holds().latches().hasExpiredSince(awaitedSinceNanos);
     }
 
     private void endWait() {
