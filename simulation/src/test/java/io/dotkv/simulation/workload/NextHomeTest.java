@@ -4,8 +4,16 @@ import static io.dotkv.simulation.SimulatedCluster.MILLI;
 import static io.dotkv.simulation.SimulatedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.commands.CommandId;
+import io.dotkv.commands.Executed;
+import io.dotkv.commands.LatchRequest;
+import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.collections.PopRow;
+import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.RunCommands;
+import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
 import io.dotkv.simulation.machine.SimulatedDisk;
 import io.dotkv.simulation.redis.Pipeline;
@@ -13,6 +21,7 @@ import io.dotkv.simulation.redis.PipelineAnswer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -51,6 +60,45 @@ class NextHomeTest {
         assertThat(run("n2", "EXISTS a b h q")).isEqualTo("0");
         assertThat(run("n2", "DEL unseen")).isEqualTo("1");
         c.node("n1").machine().clock().jump(-200_000);
+    }
+
+    @Test
+    void theWaitingProgramsOfADeadNodeHoldAKeyUpOnlyOnce() {
+        start(SimulatedCluster.of(3), "n3");
+        for (int holder = 1; holder <= 4; holder++) {
+            var _ = latch(c.node("n2"), holder);
+        }
+        c.pass(200 * MILLI);
+        c.node("n2").kill();
+
+        assertThat(c.done(latch(c.node("n3"), 5))).singleElement().isInstanceOf(Result.Done.class);
+    }
+
+    private static CompletionStage<Result<List<Result<Executed>>>> latch(ScriptedNode node, int holder) {
+        return node.replication()
+                .run(new RunCommands(
+                        List.of(new LatchRequest(LatchRequest.Action.ACQUIRE, Key.of("a"))),
+                        Consistency.QUORUM,
+                        new CommandId(holder, 1),
+                        holder,
+                        false,
+                        node.machine().clock().monotonicNanos() + 5 * SECOND));
+    }
+
+    @Test
+    void aHomeWithASlowClockLosesNoRenewal() {
+        start(SimulatedCluster.of(3), "n3");
+        c.node("n1").machine().clock().jump(-3_600_000);
+        run("n2", "SET a 1 EX 100;SET b 1 EX 20");
+        c.pass(30 * SECOND);
+
+        assertThat(run("n2", "PERSIST a")).isEqualTo("1");
+        assertThat(run("n2", "PERSIST b")).isEqualTo("0");
+
+        c.node("n1").kill();
+        c.pass(3 * SECOND);
+        assertThat(run("n2", "GETDEL a")).isEqualTo("1");
+        c.node("n1").machine().clock().jump(3_600_000);
     }
 
     @Test

@@ -3,11 +3,13 @@ package io.dotkv.storage.replica;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Feature;
+import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.types.Concurrency;
 import io.dotkv.storage.api.HeldPartition;
 import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.PeerLag;
 import io.dotkv.storage.collection.CollectionPorts;
+import io.dotkv.storage.replica.store.ExpiryIndex;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -65,6 +67,9 @@ public final class PeerProgress implements CollectionPorts.Peers {
     /** The last result of {@link #passedEverywhere}. */
     private long knownMillis;
 
+    /** The highest {@link Peer#offsetMillis} that enough peers have reached to be a majority without this replica. */
+    private volatile OptionalLong majorityOffsetMillis = OptionalLong.empty();
+
     private record Sample(long nanos, DotSet clock) {}
 
     /** The clock that a peer had at a time of its own wall clock. */
@@ -105,6 +110,7 @@ public final class PeerProgress implements CollectionPorts.Peers {
         others = new TreeSet<>(nodes);
         knowsOthers = true;
         peers.keySet().retainAll(others);
+        noteMajorityOffset();
     }
 
     public synchronized void regional(Optional<HeldPartition.Regional> where) {
@@ -150,6 +156,7 @@ public final class PeerProgress implements CollectionPorts.Peers {
         }
         begin(nowNanos);
         newestFirst.addFirst(new Sample(nowNanos, clock));
+        noteMajorityOffset();
         if (newestFirst.size() > SAMPLES) {
             newestFirst.removeLast();
         }
@@ -198,6 +205,7 @@ public final class PeerProgress implements CollectionPorts.Peers {
         Peer peer = peers.get(node);
         if (peer != null && wallMillis != 0) {
             peer.offsetMillis = OptionalLong.of(wallMillis - Math.ceilDiv(peer.reportedNanos, MILLI_NANOS));
+            noteMajorityOffset();
         }
         if (peer != null && peer.reported.votesLocally() && peer.pending == null) {
             peer.pending = new Moment(wallMillis, peer.reported.clock());
@@ -220,6 +228,33 @@ public final class PeerProgress implements CollectionPorts.Peers {
             }
         }
         return Math.max(0, reached);
+    }
+
+    private void noteMajorityOffset() {
+        long[] offsets = near().stream()
+                .map(peers::get)
+                .filter(peer -> peer != null && isRecent(peer.reportedNanos))
+                .flatMapToLong(peer -> peer.offsetMillis.stream())
+                .sorted()
+                .toArray();
+        int majority = (near().size() + 1) / 2 + 1;
+        majorityOffsetMillis =
+                offsets.length < majority ? OptionalLong.empty() : OptionalLong.of(offsets[offsets.length - majority]);
+    }
+
+    /**
+     * The wall time for commands: the own one, unless it is far behind that of a majority. Those replicas remove
+     * expired values by their clocks, so a command must not find such a value alive, and renew it. Takes no lock.
+     */
+    public long commandMillis(Clock clock) {
+        OptionalLong offset = majorityOffsetMillis;
+        return offset.isEmpty()
+                ? clock.wallMillis()
+                : Math.max(
+                        clock.wallMillis(),
+                        offset.getAsLong()
+                                + Math.floorDiv(clock.monotonicNanos(), MILLI_NANOS)
+                                - ExpiryIndex.GRACE_MILLIS / 4);
     }
 
     /** The wall time of the peer whose clock is furthest ahead; empty until one has reported its time. */

@@ -313,8 +313,7 @@ public final class CommandCalls {
             if (row == null) {
                 return NOT_IN_MEMORY;
             }
-            long nowMillis =
-                    CommandSteps.instantOf(request, found.shard().clock().wallMillis(), 0);
+            long nowMillis = CommandSteps.instantOf(request, CommandSteps.commandMillis(found), 0);
             return row.leaves().size() > CommandRunner.SMALL_LEAVES
                             || LargeCollections.hasHead(row)
                             || (request.mode().isBatched() && EarlyExpiries.areIn(row, nowMillis))

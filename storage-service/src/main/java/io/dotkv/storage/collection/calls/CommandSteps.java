@@ -114,6 +114,10 @@ final class CommandSteps {
         }
     }
 
+    static long commandMillis(StorageState.Found found) {
+        return found.replica().maintenance().peers().commandMillis(found.shard().clock());
+    }
+
     /** A wall time that the other possible homes of a replica's partition have reached. */
     static long reachedMillis(StorageState.Found found) {
         return found.replica()
@@ -286,15 +290,16 @@ final class CommandSteps {
             replica.retries().requireNotOvertaken(command.key(), runner.row(command.key()), arrivedMillis, own);
         }
         shard.allowPauses(replica);
+        long nowMillis = commandMillis(found);
         CommandRunner.Attempt attempt = new CommandRunner.Attempt(
                 id,
                 request.mode(),
                 own,
-                timeOf(shard, wallMillis),
+                timeOf(shard, wallMillis, nowMillis),
                 command.verb().equals(Verbs.LISTED)
-                        ? ListedKeys.instantAt(found, wallMillis)
-                        : instantOf(request, wallMillis, TimeUnit.NANOSECONDS.toMillis(heldNanos)),
-                wallMillis,
+                        ? ListedKeys.instantAt(found, nowMillis)
+                        : instantOf(request, nowMillis, TimeUnit.NANOSECONDS.toMillis(heldNanos)),
+                nowMillis,
                 mayAdd && shared.caches().admits(command.key()),
                 request.mode().has(Requests.Execute.Option.BATCHED)
                         ? new EarlyExpiries.OtherHomes(
@@ -330,8 +335,10 @@ final class CommandSteps {
      * A command that has waited for long gets the time of its arrival. This home may have been replaced meanwhile, and
      * the write must not win over those of the next one. A write is always later than the values that it has seen.
      */
-    private Supplier<HybridTime> timeOf(Shard shard, long wallMillis) {
-        return mayHaveOutlastedEpoch(wallMillis) ? () -> HybridTime.ofMillis(arrivedMillis) : shard::nextTime;
+    private Supplier<HybridTime> timeOf(Shard shard, long wallMillis, long nowMillis) {
+        return mayHaveOutlastedEpoch(wallMillis)
+                ? () -> HybridTime.ofMillis(arrivedMillis)
+                : () -> shard.nextTime().max(HybridTime.ofMillis(nowMillis));
     }
 
     private boolean mayHaveOutlastedEpoch(long wallMillis) {

@@ -42,7 +42,7 @@ final class LatchCalls {
         Clock clock = found.shard().clock();
         long nowNanos = clock.monotonicNanos();
         return switch (request.action()) {
-            case ACQUIRE -> latches.take(key, holder, nowNanos) ? Reply.of(clock.wallMillis()) : null;
+            case ACQUIRE -> latches.take(key, holder, nowNanos) ? Reply.of(CommandSteps.commandMillis(found)) : null;
             case TRY_ACQUIRE ->
                 latches.take(key, holder, nowNanos) ? Reply.of(found.state().shardCount()) : Reply.NIL;
             case RENEW -> Reply.of(latches.renew(key, holder, request.note(), nowNanos));
