@@ -152,7 +152,9 @@ class RuleChangeTest {
     void aFlushedDatabaseTakesEachRule(String nodes) {
         start(nodes, false);
         String members = IntStream.range(0, 300).mapToObj(Integer::toString).collect(Collectors.joining(" "));
-        run("SELECT 8;SADD set " + members + ";SELECT 10;SADD set " + members);
+        for (int neighbor : List.of(DATABASE - 1, DATABASE + 1)) {
+            run("SELECT " + neighbor + ";SADD set " + members);
+        }
         for (PartitionRule rule : List.of(PartitionRule.DATABASE, PartitionRule.SLOT, PartitionRule.KEY)) {
             assertThat(run("INCR n;SET s v EX 999;SADD set " + members + ";DBSIZE;FLUSHDB")
                             .words())
