@@ -16,6 +16,7 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -156,7 +157,6 @@ public final class PeerProgress implements CollectionPorts.Peers {
         }
         begin(nowNanos);
         newestFirst.addFirst(new Sample(nowNanos, clock));
-        noteMajorityOffset();
         if (newestFirst.size() > SAMPLES) {
             newestFirst.removeLast();
         }
@@ -230,10 +230,11 @@ public final class PeerProgress implements CollectionPorts.Peers {
         return Math.max(0, reached);
     }
 
+    /** The last report of an absent peer counts too, or the time of commands would jump when it leaves and returns. */
     private void noteMajorityOffset() {
         long[] offsets = near().stream()
                 .map(peers::get)
-                .filter(peer -> peer != null && isRecent(peer.reportedNanos))
+                .filter(Objects::nonNull)
                 .flatMapToLong(peer -> peer.offsetMillis.stream())
                 .sorted()
                 .toArray();
