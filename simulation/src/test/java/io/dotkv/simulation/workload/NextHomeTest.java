@@ -1,5 +1,8 @@
 package io.dotkv.simulation.workload;
 
+import static io.dotkv.commands.LatchRequest.Action.ACQUIRE;
+import static io.dotkv.commands.LatchRequest.Action.RELEASE;
+import static io.dotkv.commands.LatchRequest.Action.RENEW;
 import static io.dotkv.simulation.SimulatedCluster.MILLI;
 import static io.dotkv.simulation.SimulatedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -23,6 +26,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -74,10 +78,40 @@ class NextHomeTest {
         assertThat(c.done(latch(c.node("n3"), 5))).singleElement().isInstanceOf(Result.Done.class);
     }
 
+    @Test
+    void aDeadProgramGetsNoKeyWhoseHolderHasWaitedForAnotherDeadOne() {
+        start(SimulatedCluster.of(3), "n3");
+        String other = Stream.of("b", "h", "q")
+                .filter(key -> !c.partitionOf(key).equals(c.partitionOf("a")))
+                .findFirst()
+                .orElseThrow();
+        c.done(latch(c.node("n2"), 1));
+        c.done(latch(c.node("n3"), 2, ACQUIRE, other));
+        var _ = latch(c.node("n2"), 3, ACQUIRE, other);
+        c.pass(200 * MILLI);
+        c.node("n2").kill();
+        CompletableFuture<?> hasBoth = latch(c.node("n3"), 2).toCompletableFuture();
+        while (!hasBoth.isDone()) {
+            c.done(latch(c.node("n3"), 2, RENEW, other));
+            c.pass(200 * MILLI);
+        }
+        c.done(latch(c.node("n3"), 2, RELEASE, other));
+
+        CompletableFuture<?> next = latch(c.node("n3"), 4, ACQUIRE, other).toCompletableFuture();
+        c.pass(SECOND);
+
+        assertThat(next).isDone();
+    }
+
     private static CompletionStage<Result<List<Result<Executed>>>> latch(ScriptedNode node, int holder) {
+        return latch(node, holder, ACQUIRE, "a");
+    }
+
+    private static CompletionStage<Result<List<Result<Executed>>>> latch(
+            ScriptedNode node, int holder, LatchRequest.Action action, String key) {
         return node.replication()
                 .run(new RunCommands(
-                        List.of(new LatchRequest(LatchRequest.Action.ACQUIRE, Key.of("a"))),
+                        List.of(new LatchRequest(action, Key.of(key))),
                         Consistency.QUORUM,
                         new CommandId(holder, 1),
                         holder,
@@ -97,6 +131,25 @@ class NextHomeTest {
 
         c.node("n1").kill();
         c.pass(3 * SECOND);
+        assertThat(run("n2", "GETDEL a")).isEqualTo("1");
+        c.node("n1").machine().clock().jump(3_600_000);
+    }
+
+    @Test
+    void theTimeOfAHomeWithASlowClockDoesNotJumpWhileAReplicaIsAway() {
+        start(SimulatedCluster.of(3), "n2");
+        c.node("n1").machine().clock().jump(-3_600_000);
+        run("n2", "SET b 1 EX 20");
+        c.pass(40 * SECOND);
+        c.node("n3").kill();
+        c.pass(40 * SECOND);
+
+        assertThat(run("n2", "GET b")).isEqualTo(PipelineAnswer.NIL);
+        assertThat(run("n2", "PERSIST b")).isEqualTo("0");
+        run("n2", "SET a 1 EX 600");
+
+        c.node("n3").start();
+        c.pass(20 * SECOND);
         assertThat(run("n2", "GETDEL a")).isEqualTo("1");
         c.node("n1").machine().clock().jump(3_600_000);
     }

@@ -181,6 +181,15 @@ public final class StorageState {
         return shards.size();
     }
 
+    /** The sum of {@link Shard#latchExpiries}. */
+    public long latchExpiries() {
+        long sum = 0;
+        for (Shard shard : shards) {
+            sum += shard.latchExpiries();
+        }
+        return sum;
+    }
+
     /** One of the held replicas, as what was found. */
     public Found found(Replica replica) {
         return new Found(this, replica, shards.get(shardOf(replica.partition(), shards.size())));

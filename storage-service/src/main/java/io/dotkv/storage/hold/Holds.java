@@ -22,10 +22,13 @@ public record Holds(Latches latches, Claims claims, Precedence precedence, Predi
     /**
      * Ends the latches and claims whose lease has passed, and wakes all tasks that wait for a latch or claim. Even a
      * task whose key is still held is woken, so that it can notice that its own deadline has passed.
+     *
+     * @return whether a latch has ended
      */
-    public void endDue(long nowNanos) {
-        latches.endDue(nowNanos);
+    public boolean endDue(long nowNanos) {
+        boolean hasEndedLatch = latches.endDue(nowNanos);
         claims.endDue(nowNanos);
+        return hasEndedLatch;
     }
 
     public void endAll() {

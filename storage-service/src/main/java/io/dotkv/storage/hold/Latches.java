@@ -240,9 +240,12 @@ public final class Latches {
         woken.forEach(Runnable::run);
     }
 
-    /** Ends the latches whose time has passed, and wakes all waiting tasks, so that each sees its own deadline. */
-    void endDue(long nowNanos) {
-        end(latch -> noteIfExpired(latch, nowNanos));
+    /**
+     * Ends the latches whose time has passed, and wakes all waiting tasks, so that each sees its own deadline. Returns
+     * whether a latch has ended.
+     */
+    boolean endDue(long nowNanos) {
+        return end(latch -> noteIfExpired(latch, nowNanos));
     }
 
     /** A latch counts as expired even before it is ended, because the writes of its program may have been undone. */
@@ -253,11 +256,6 @@ public final class Latches {
             expiredNanos = nowNanos;
         }
         return isExpired;
-    }
-
-    /** Whether a latch of any holder was found expired after this time. */
-    public synchronized boolean hasExpiredSince(long nanos) {
-        return hasAnyExpired && expiredNanos - nanos > 0;
     }
 
     /** For how long no latch of any holder has expired. */
@@ -274,18 +272,20 @@ public final class Latches {
         end(_ -> true);
     }
 
-    private void end(Predicate<Latch> isOver) {
+    private boolean end(Predicate<Latch> isOver) {
         if (!isAnyHeld) {
-            return;
+            return false;
         }
         List<Runnable> woken = new ArrayList<>();
+        boolean hasEnded;
         synchronized (this) {
             for (Latch latch : held.sequencedValues()) {
                 woken.addAll(latch.wake());
             }
-            held.sequencedValues().removeIf(isOver);
+            hasEnded = held.sequencedValues().removeIf(isOver);
             isAnyHeld = !held.isEmpty();
         }
         woken.forEach(Runnable::run);
+        return hasEnded;
     }
 }

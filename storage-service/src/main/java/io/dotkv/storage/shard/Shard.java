@@ -528,6 +528,11 @@ public final class Shard {
         return upkeep.delayNanos(kind);
     }
 
+    /** How often latches of this shard have ended because their holders did not renew them. Any thread. */
+    public long latchExpiries() {
+        return upkeep.latchExpiries();
+    }
+
     /** Gives the jobs that are due a step each, in a batch of its own. */
     public void upkeepIfDue() {
         if (part == JointRounds.Part.STOPPED) {

@@ -10,6 +10,7 @@ import io.dotkv.storage.replica.ReplicaMaintenance;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -26,6 +27,7 @@ final class ShardMaintenance {
 
     private final Clock clock;
     private final JobScheduler scheduler;
+    private final AtomicLong latchExpiries = new AtomicLong();
     private volatile List<Replica> replicas = List.of();
     private volatile Consumer<Key> onDamage = _ -> {};
     private volatile ExpiryListener onExpiry = ExpiryListener.NONE;
@@ -70,6 +72,10 @@ final class ShardMaintenance {
 
     long delayNanos(JobKind kind) {
         return scheduler.delayNanos(kind);
+    }
+
+    long latchExpiries() {
+        return latchExpiries.get();
     }
 
     /** Stages a step of the job that is due first. Returns the replicas that have something to write. */
@@ -174,7 +180,9 @@ final class ShardMaintenance {
             replica.shareGapMemory(owned.size() / Math.max(1, withGaps));
             replica.proposer().onExpiry(onExpiry);
             replica.maintainGroups(clock);
-            replica.holds().endDue(clock.monotonicNanos());
+            if (replica.holds().endDue(clock.monotonicNanos())) {
+                latchExpiries.incrementAndGet();
+            }
         }
         return Job.Due.NEXT_SECOND;
     }

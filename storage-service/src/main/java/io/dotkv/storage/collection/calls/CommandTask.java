@@ -71,7 +71,7 @@ final class CommandTask implements Task {
     /** What the first request waits for, until the task has its next turn. */
     private @Nullable Blocker awaited;
 
-    private long awaitedSinceNanos;
+    private long latchExpiriesBeforeWait;
 
     record Shared(
             Quarantine quarantine,
@@ -241,7 +241,7 @@ final class CommandTask implements Task {
             answer.complete(Outcome.refused(refusal));
         } else if (done.isEmpty()) {
             awaited = steps.blocker();
-            awaitedSinceNanos = first.shard().clock().monotonicNanos();
+            latchExpiriesBeforeWait = state.latchExpiries();
             awaited.await(this::resume);
         } else if (batch != null && steps.hasJoined()) {
             first.shard().holdReplies(replyBytes);
@@ -288,12 +288,13 @@ final class CommandTask implements Task {
     /**
      * Whether the call of a program may be from a node that has failed while the call waited. Each such call would
      * latch its key for a whole lease, one after the other. So it is refused, and a live sender repeats it.
+     * An expiry in any partition counts, because the holder of the key may have waited for that latch.
      */
     private boolean mayBeOrphan() {
         return awaited != null
                 && request.holder() != 0
                 && !request.mode().epoch().isNone()
-                && first.replica().holds().latches().hasExpiredSince(awaitedSinceNanos);
+                && first.state().latchExpiries() != latchExpiriesBeforeWait;
     }
 
     private void endWait() {
