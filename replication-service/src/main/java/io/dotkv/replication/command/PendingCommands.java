@@ -506,6 +506,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
                                 end.isCopied(), () -> coordination.caughtUp(call.node(), end.earlier()))));
     }
 
+    /** Below a quorum a write goes on after a failed catch-up too, so no hedge may overtake the first attempt. */
     private void catchUpExpiry(CommandEffect.CatchUpExpiry call) {
         ReplicaClient replica = targets.topology().replica(call.node());
         beginCatchUp(
@@ -520,7 +521,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
                                 topology,
                                 port)
                         .thenApply(mayGoOn -> new CatchUpEnd(
-                                mayGoOn,
+                                mayGoOn && topology.needsQuorum(operation.level()),
                                 () -> coordination.expiryCaughtUp(
                                         call.node(), mayGoOn, port.clock().monotonicNanos()))));
     }
