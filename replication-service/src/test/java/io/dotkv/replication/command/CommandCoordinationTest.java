@@ -190,6 +190,19 @@ class CommandCoordinationTest {
     }
 
     @Test
+    void anUnconfirmedReadRunsAgainAtOnceUnlessItsDeadlineIsNear() {
+        CommandCoordination run = of(1, null, "get a");
+        assertThat(run.proceed(targets, 0)).singleElement().isInstanceOf(Execute.class);
+
+        assertThat(run.unconfirmed(List.of(READ), "the lease has ended", 0))
+                .singleElement()
+                .isInstanceOf(Execute.class);
+        assertThat(run.unconfirmed(List.of(READ), "the lease has ended", DEADLINE - 1))
+                .singleElement()
+                .isInstanceOf(Pause.class);
+    }
+
+    @Test
     void aPopWithoutAnAnswerGoesToNoOtherReplicaAndEndsUnknown() {
         CommandCoordination run = lostAtA("lpop a");
 
