@@ -11,7 +11,7 @@ import java.util.Optional;
 /**
  * The clock of one replica, which a peer compares with its own.
  *
- * @param clock every event that the replica has applied durably. A replica that does not vote omits the events beyond
+ * @param clock every event that the replica has applied durably. A replica without any vote omits the events beyond
  *     its base that {@code resume} covers. An unfinished full answer leaves up to one gap in the clock for each row,
  *     which would make the clock large
  * @param replica names the replica until its process ends: the random id of one disk copy of one partition, a slash,

@@ -69,8 +69,9 @@ public record ReplicaView(
     PartitionClock partitionClock(PartitionId partition, String name, long fence) {
         // A full answer brings rows in the order of their keys, not of their dots. So an unfinished one leaves up to
         // one gap in the clock for each row, which makes the clock large. The events of these rows are left out here,
-        // because peers also get the resume point, which covers them in a few bytes.
-        DotSet told = voting() || resume.isEmpty()
+        // because peers also get the resume point, which covers them in a few bytes. A voter must tell them, also one
+        // of its own region, because a new home learns from these clocks which acknowledged writes it lacks.
+        DotSet told = votesLocally() || resume.isEmpty()
                 ? clock
                 : clock.minus(resume.get().covered()).union(clock.base());
         return new PartitionClock(
