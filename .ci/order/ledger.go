@@ -89,6 +89,8 @@ func (l *ledger) repeats(faultAt func(time.Time) string) (count int, causes map[
 		how := "given out again without a stall"
 		if runs[1].Stalls > runs[0].Stalls {
 			how = "its lock expired"
+		} else if runs[1].Stalls < runs[0].Stalls {
+			how = "an earlier delivery arrived after its lock had expired"
 		}
 		causes[fmt.Sprintf("after %s: %s; its first completion %s", faultAt(at), how, finish)]++
 		count++

@@ -58,7 +58,7 @@ final class DirectStep extends Timers.Alarm {
             return otherwise.run(new CommandSequence(operation, 1));
         }
         Topology topology = targets.topology();
-        boolean isBatched = !epoch.isNone() && targets.usesBatches();
+        boolean isBatched = !epoch.isNone();
         DirectStep step = new DirectStep(operation, topology.all().getFirst(), port, otherwise);
         step.own.execute(
                 new Requests.Execute(
@@ -127,8 +127,7 @@ final class DirectStep extends Timers.Alarm {
         }
         EpochCheck check = new EpochCheck(operation, targets);
         List<ProgramEpochs.Use> ofCall = targets.usesOf(operation.requests().subList(0, executions.size()), epoch);
-        check.confirmAfter(
-                SeenWrites.await(SeenWrites.of(operation.requests(), executions), own, targets, port, operation),
+        check.confirm(
                 check.with(ofCall),
                 trouble -> answered(trouble == null ? outcome : Outcome.unknown(trouble)));
     }

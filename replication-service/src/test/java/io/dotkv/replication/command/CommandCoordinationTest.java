@@ -74,21 +74,22 @@ class CommandCoordinationTest {
     private final Set<NodeId> down = new HashSet<>();
     private final Set<NodeId> lagging = new HashSet<>();
     private final Set<NodeId> nameless = new HashSet<>();
+    private @Nullable NodeId home;
 
     private final CommandTargets targets = new CommandTargets() {
         @Override
         public boolean hasEpochs(PartitionId partition) {
-            return false;
+            return home != null;
         }
 
         @Override
-        public NodeId homeOf(PartitionId partition) {
-            throw new AssertionError("not fenced");
+        public @Nullable NodeId homeOf(PartitionId partition) {
+            return home;
         }
 
         @Override
         public HomeEpoch epochOf(PartitionId partition) {
-            throw new AssertionError("not fenced");
+            return HomeEpoch.NONE.next(1);
         }
 
         @Override
@@ -208,6 +209,14 @@ class CommandCoordinationTest {
 
         assertThat(run.proceed(targets, 0)).singleElement().isInstanceOf(Pause.class);
         assertThat(endings(run.expired())).isEqualTo("Unknown");
+    }
+
+    @Test
+    void aWriteThatWasLostWithoutAnEpochJoinsNoBatch() {
+        CommandCoordination run = lostAtA("incr a");
+        home = B;
+
+        assertThat(endings(run.proceed(targets, 0))).isEqualTo("Unknown");
     }
 
     @Test

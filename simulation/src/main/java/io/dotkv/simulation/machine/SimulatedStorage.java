@@ -78,7 +78,6 @@ final class SimulatedStorage implements Storage {
                                 it.program(),
                                 it.writes(),
                                 it.holdsBack(),
-                                it.epoch(),
                                 there)));
             // The storage answers the other calls to a home without checking their deadline, so that deadline need not
             // be converted to the storage's clock.
@@ -182,7 +181,6 @@ final class SimulatedStorage implements Storage {
                         sent.instantMillis(),
                         sent.mode(),
                         there,
-                        null,
                         sent.ticket()));
     }
 
