@@ -87,7 +87,6 @@ class ProgramsWithoutEpochTest {
                                 call.program(),
                                 call.writes(),
                                 call.holdsBack() && planted != Planted.NO_HOLDING_BACK,
-                                call.epoch(),
                                 call.deadlineNanos())));
     }
 
