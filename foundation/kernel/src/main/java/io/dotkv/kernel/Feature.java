@@ -16,13 +16,13 @@ public enum Feature {
     BATCHES(8);
 
     /** The format of this build. No feature and no data folder has a later one. */
-    public static final int CURRENT_FORMAT = 8;
+    public static final int CURRENT_FORMAT = 9;
 
     /** The format of the last release. Nodes with an older format cannot work in a cluster with this build. */
-    public static final int OLDEST_FORMAT = 7;
+    public static final int OLDEST_FORMAT = 8;
 
     /** The version of the release that has {@link #OLDEST_FORMAT}, for messages. */
-    public static final String OLDEST_RELEASE = "1.3.0";
+    public static final String OLDEST_RELEASE = "1.4.0";
 
     /** Stands for the format of a node that has announced no format. This format has no feature. */
     public static final int UNKNOWN_FORMAT = 0;
