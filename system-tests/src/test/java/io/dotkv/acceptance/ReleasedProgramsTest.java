@@ -26,13 +26,13 @@ final class ReleasedProgramsTest {
     private Path folder = Path.of("");
 
     @Test
-    void eachTentativeProgramEndsWholeOrNotAtAll() throws IOException {
+    void eachTentativeProgramReachesAllReplicasWhole() throws IOException {
         Release.sixth().unpack("tentative.tar.gz", folder);
         try (RunningNode home = opened("n1", seed);
                 RunningNode second = opened("n2", RunningNode.freePort());
                 RunningNode third = opened("n3", RunningNode.freePort())) {
             List.of(home, second, third).forEach(RunningNode::awaitServing);
-            Calls.await("both are decided", () -> hasReplicatedAll(home));
+            Calls.await("both are replicated", () -> hasReplicatedAll(home));
             home.command("cluster", "converge", "--wait", "--timeout", "3m");
 
             assertWholeAndWritable(second);
@@ -49,15 +49,14 @@ final class ReleasedProgramsTest {
                 .startInThisJvm();
     }
 
-    /** Either outcome is right, because no client has got a reply. */
     private static void assertWholeAndWritable(RunningNode node) throws IOException {
         try (RespClient client = node.connectRedis()) {
             assertThat(RedisRetries.read(client, "GET", "ids") + " "
                             + RedisRetries.read(client, "LRANGE", "jobs", 0, -1))
-                    .isIn("1 [1]", "2 [1, 2]");
+                    .isEqualTo("2 [1, 2]");
             assertThat(RedisRetries.read(client, "GET", "ann") + " "
                             + RedisRetries.read(client, "HGET", "accounts", "ben"))
-                    .isIn("93 7", "86 14");
+                    .isEqualTo("86 14");
             Calls.await(
                     "their keys take writes",
                     () -> client.text("MSET", "ids", 9, "ann", 9).equals("OK"));

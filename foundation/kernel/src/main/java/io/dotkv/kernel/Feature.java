@@ -8,12 +8,7 @@ package io.dotkv.kernel;
  * nodes can ignore without harm needs no feature, and neither does anything that {@link #OLDEST_FORMAT} has.
  */
 public enum Feature {
-    /** The calls about homes, latches and programs are messages of their own, and do not pose as commands. */
-    TYPED_CALLS(8),
-    /**
-     * The writes of commands and programs commit in batches, which a majority holds before any replica applies them.
-     */
-    BATCHES(8);
+    ;
 
     /** The format of this build. No feature and no data folder has a later one. */
     public static final int CURRENT_FORMAT = 9;
