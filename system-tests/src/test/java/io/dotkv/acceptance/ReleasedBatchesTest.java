@@ -49,8 +49,7 @@ final class ReleasedBatchesTest {
     static Stream<Arguments> starts() {
         return Release.sinceSeventh().stream()
                 .flatMap(release -> Stream.of(
-                        Arguments.of(release, "n1", "lone", "n2"),
-                        Arguments.of(release, "n2", "acknowledged", "n1")));
+                        Arguments.of(release, "n1", "lone", "n2"), Arguments.of(release, "n2", "acknowledged", "n1")));
     }
 
     @ParameterizedTest
@@ -86,7 +85,8 @@ final class ReleasedBatchesTest {
             CommandBatch batch = CommandBatch.decode(
                     Bytes.wrap(fetched.getFetched().getBatch().getRecord().toByteArray()));
             batch.writes()
-                    .forEach(write -> keys.add(new String(write.delta().key().bytes().array(), UTF_8)));
+                    .forEach(write ->
+                            keys.add(new String(write.delta().key().bytes().array(), UTF_8)));
             hasReceipts |= !batch.receipts().isEmpty();
         }
         assertThat(keys).containsAll(keysOf(group));

@@ -271,8 +271,7 @@ public final class SimulatedRedis implements AutoCloseable {
 
     private PendingPops startPendingPops(int node, Databases databases) {
         PendingPops.Members members = new PendingPops.Members(
-                new NodeId(NAMES.get(node)),
-                () -> replicas.layer(node).view().map(this::withoutDead));
+                new NodeId(NAMES.get(node)), () -> replicas.layer(node).view().map(this::withoutDead));
         PendingPops pops =
                 new PendingPops(replicas.layer(node), databases, members, time, new SeededRandom(pending.size()));
         pops.start();

@@ -127,9 +127,7 @@ final class DirectStep extends Timers.Alarm {
         }
         EpochCheck check = new EpochCheck(operation, targets);
         List<ProgramEpochs.Use> ofCall = targets.usesOf(operation.requests().subList(0, executions.size()), epoch);
-        check.confirm(
-                check.with(ofCall),
-                trouble -> answered(trouble == null ? outcome : Outcome.unknown(trouble)));
+        check.confirm(check.with(ofCall), trouble -> answered(trouble == null ? outcome : Outcome.unknown(trouble)));
     }
 
     /** Reserves memory for the reply of a single read, until the step ends. */

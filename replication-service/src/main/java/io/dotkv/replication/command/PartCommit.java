@@ -145,7 +145,9 @@ final class PartCommit extends RunningCoordination<Runnable> {
                 fence,
                 spread.needsSecondReplica(topology)
                         ? () -> origin.callHome(
-                                new HomeCall.Replicated(topology.placement(), ProgramId.of(first.delta()), commit.deadlineNanos()), _ -> {})
+                                new HomeCall.Replicated(
+                                        topology.placement(), ProgramId.of(first.delta()), commit.deadlineNanos()),
+                                _ -> {})
                         : PackedSpread.Holder.NONE,
                 copies -> targets.homes()
                         .confirmWrite(

@@ -528,7 +528,8 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
                         requestOf(change.index(), change.execution()),
                         targets.topology(),
                         this,
-                        copies -> ended(() -> coordination.spread(change, copies.map(each -> each.replicas().size()))))
+                        copies -> ended(() -> coordination.spread(
+                                change, copies.map(each -> each.replicas().size()))))
                 .startDurable(change.origin(), change.execution().fence());
     }
 

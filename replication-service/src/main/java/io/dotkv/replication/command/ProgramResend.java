@@ -82,9 +82,7 @@ public final class ProgramResend {
         }
         PackedWrites writes = program.writes();
         Requests.ApplyAll call = new Requests.ApplyAll(
-                topology.placement(),
-                writes,
-                deadlineNanos() + MIB_NANOS * (writes.weightBytes() >> 20));
+                topology.placement(), writes, deadlineNanos() + MIB_NANOS * (writes.weightBytes() >> 20));
         CompletableFuture<Boolean> mayRelease = new CompletableFuture<>();
         CompletionStage<Boolean> isHopeless = CompletableFuture.completedFuture(others.isEmpty());
         for (ReplicaClient other : Iterables.filter(others, ReplicaClient::responds)) {

@@ -52,8 +52,7 @@ public final class ShrinkRecoveries {
     public Set<PartitionId> pending(Topology topology) {
         ClusterState state = topology.agreement().state();
         SortedMap<String, List<PartitionId>> due = new TreeMap<>();
-        for (PartitionId partition :
-                state.layout().which(Placement::isMoving)) {
+        for (PartitionId partition : state.layout().which(Placement::isMoving)) {
             Placement placement = topology.layout().placementOf(partition);
             state.regions().groups(placement.current()).forEach((region, present) -> {
                 int staying = state.regions().within(placement.next(), region).length;

@@ -73,12 +73,7 @@ final class SimulatedStorage implements Storage {
                         "commit",
                         it,
                         there -> new HomeCall.Commit(
-                                it.placement(),
-                                it.holder(),
-                                it.program(),
-                                it.writes(),
-                                it.holdsBack(),
-                                there)));
+                                it.placement(), it.holder(), it.program(), it.writes(), it.holdsBack(), there)));
             // The storage answers the other calls to a home without checking their deadline, so that deadline need not
             // be converted to the storage's clock.
             case HomeCall.FindFewKeys it ->

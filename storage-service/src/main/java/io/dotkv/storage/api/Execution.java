@@ -18,12 +18,7 @@ import org.jspecify.annotations.Nullable;
  *     an atomic program; 0 if the change cannot be undone
  */
 public record Execution(
-        Reply reply,
-        Executed.Effect effect,
-        @Nullable Delta delta,
-        String requestId,
-        long fence,
-        long undoBytes) {
+        Reply reply, Executed.Effect effect, @Nullable Delta delta, String requestId, long fence, long undoBytes) {
 
     /** An execution that cannot be undone. */
     public Execution(Reply reply, Executed.Effect effect, @Nullable Delta delta, String requestId, long fence) {

@@ -140,8 +140,7 @@ public final class StagedPrograms implements Holders.Programs {
     /** Whether an undecided program has been waiting for a while, as one does before it is undone. */
     public boolean isStuckAt(Replica replica) {
         return Iterables.any(
-                listed(),
-                program -> program.idleTicks() >= COORDINATOR_TICKS && program.isUndecidedAt(replica));
+                listed(), program -> program.idleTicks() >= COORDINATOR_TICKS && program.isUndecidedAt(replica));
     }
 
     @Override

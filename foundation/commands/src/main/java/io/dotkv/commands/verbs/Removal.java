@@ -123,9 +123,8 @@ public record Removal(Reply reply, Kind kind, List<Bytes> names, boolean deletes
             return Reply.NIL;
         }
         long bytes = 0;
-        Iterable<Bytes> names = edit.clears()
-                ? namesOf(elements.all())
-                : edit.elements().sequencedKeySet();
+        Iterable<Bytes> names =
+                edit.clears() ? namesOf(elements.all()) : edit.elements().sequencedKeySet();
         for (Bytes name : names) {
             bytes += name.length();
             if (bytes > MAX_BYTES) {

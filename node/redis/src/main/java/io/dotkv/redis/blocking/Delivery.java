@@ -224,13 +224,12 @@ final class Delivery {
 
     private CompletionStage<Void> pushBack(List<Command> undo) {
         Key source = undo.getFirst().key();
-        return run(undo)
-                .thenAccept(undone -> {
-                    if (undone instanceof Reply.Failed(String why, var _)) {
-                        LOG.warn("What {} has popped for a client that has gone may be lost: {}", command.name(), why);
-                    }
-                    var _ = session.databases().arrivals().arrived(database, source.bytes());
-                });
+        return run(undo).thenAccept(undone -> {
+            if (undone instanceof Reply.Failed(String why, var _)) {
+                LOG.warn("What {} has popped for a client that has gone may be lost: {}", command.name(), why);
+            }
+            var _ = session.databases().arrivals().arrived(database, source.bytes());
+        });
     }
 
     private CompletionStage<Reply> run(List<Command> commands) {

@@ -43,16 +43,16 @@ final class KeyspaceCommands {
     }
 
     static CommandSpec reading(String name, int arity, Handler.Local handler) {
-        Handler.OnKeys nested = (session, request, keyspace) ->
-                beforeListing(keyspace).thenCompose(_ -> handler.run(session, request));
+        Handler.OnKeys nested =
+                (session, request, keyspace) -> beforeListing(keyspace).thenCompose(_ -> handler.run(session, request));
         return new CommandSpec(
                 name, arity, Set.of(Flag.READONLY), KeyPositions.NONE, new Handler.TwoWays(handler, nested));
     }
 
     private static CommandSpec listing(String name, int arity, Lister lister) {
         Handler.Local alone = (session, request) -> lister.run(session, request, () -> {});
-        Handler.OnKeys nested = (session, request, keyspace) -> beforeListing(keyspace)
-                .thenCompose(_ -> lister.run(session, request, keyspace::requireTimeToList));
+        Handler.OnKeys nested = (session, request, keyspace) ->
+                beforeListing(keyspace).thenCompose(_ -> lister.run(session, request, keyspace::requireTimeToList));
         return new CommandSpec(
                 name, arity, Set.of(Flag.READONLY), KeyPositions.NONE, new Handler.TwoWays(alone, nested));
     }

@@ -127,9 +127,8 @@ final class EpochCalls {
         if (needsFlush) {
             isFlushed = HomeDrain.afterAllShards(state).toCompletableFuture();
         }
-        CompletionStage<?> ready = resigning.isEmpty() || !areIdle(resigning.sequencedKeySet())
-                ? isFlushed
-                : resign(state, resigning);
+        CompletionStage<?> ready =
+                resigning.isEmpty() || !areIdle(resigning.sequencedKeySet()) ? isFlushed : resign(state, resigning);
         return ready.thenApply(_ -> answer(state, poll));
     }
 
