@@ -329,8 +329,11 @@ final class CommandCoordination {
                 return pause();
             }
             fail(tooFew, 0);
-        } else if (hasEpochs && route.doubtful() > 0 && !sequence.isStaged()) {
-            // The lost call had no epoch, and so no receipt. A batch would not recognise the retry.
+        } else if (hasEpochs
+                && route.doubtful() > 0
+                && !sequence.isStaged()
+                && !sequence.operation().mayBeRetry()) {
+            // The lost call had no epoch, and so no receipt. A batch recognises only the retries of clients.
             trouble = "its partition has got further replicas before it was answered";
             fail(notDone(), 0);
         } else if (node != null) {
@@ -340,6 +343,9 @@ final class CommandCoordination {
         } else if (hasEpochs && home == null) {
             trouble = "its replicas have not agreed on a home that this node reaches";
             return new CommandEffect.AwaitHome(partition);
+        } else if (home != null && route.mayHaveRunBeside(home) && !mayRepeat(command)) {
+            trouble = "another replica than its home has not answered";
+            fail(notDone(), 0);
         } else if (isBetterBegunElsewhere(partition, originOf(command), home)) {
             Objects.requireNonNull(sequence.operation().staged()).giveUp(Objects.requireNonNull(originOf(command)));
             fail(notDone(), 0);

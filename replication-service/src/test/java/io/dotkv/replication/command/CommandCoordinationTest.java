@@ -220,6 +220,21 @@ class CommandCoordinationTest {
     }
 
     @Test
+    void aRetryOfAClientAsksAgainIfTheReplyOfItsEarlierAttemptIsLost() {
+        home = A;
+        List<Command> incr = List.of(Command.of(Verbs.named("incr"), Key.of("a")));
+        RunCommands retry = new RunCommands(incr, Consistency.QUORUM, ID, 0, 0, null, true, true, DEADLINE, null, true);
+        CommandCoordination run = new CommandCoordination(new CommandSequence(retry, 1), targets, 0);
+        CatchUp search = new CatchUp(A, Key.of("a"), ID.toString());
+        Execute repeat = new Execute(C, 0, 1, mode(Retries.THIS_ONE));
+
+        assertThat(run.proceed(targets, 0)).containsExactly(search);
+        assertThat(run.caughtUp(A, new EarlierAttempt.At(C))).containsExactly(repeat);
+        assertThat(run.executed(repeat, LOST, 0)).singleElement().isInstanceOf(Pause.class);
+        assertThat(run.proceed(targets, 0)).containsExactly(search);
+    }
+
+    @Test
     void aCommandWithoutANameIsNeverRetried() {
         nameless.add(A);
         CommandCoordination run = of(1, null, "incr a");

@@ -24,10 +24,6 @@ import io.dotkv.kernel.rules.RuleState;
 public record CommittedProgram(PackedWrites writes, long placement) {
     private static final int PLACED = 2;
 
-    public static CommittedProgram ofFinal(PackedWrites writes) {
-        return new CommittedProgram(writes, 0);
-    }
-
     /** Whether a key may be in another partition by now, whose clock must not get the events. */
     public boolean isOutdatedBy(RuleState rules) {
         return writes.keys().stream().anyMatch(key -> rules.hasChangedAfter(placement, key));
@@ -54,7 +50,7 @@ public record CommittedProgram(PackedWrites writes, long placement) {
     public static CommittedProgram decode(Bytes encoded) throws MalformedException {
         ByteReader reader = ByteReader.checked(encoded.array());
         if (reader.readByte() != PLACED) {
-            return ofFinal(PackedWrites.decode(encoded));
+            return new CommittedProgram(PackedWrites.decode(encoded), 0);
         }
         var _ = HomeEpoch.readFrom(reader);
         long placement = reader.readVarint();

@@ -123,7 +123,8 @@ public final class Requests {
      *
      * @param requestId the id of the mutation that made the delta, or {@link WriteId#WITHOUT_NAME} if nobody retries
      *     that mutation; empty for a repair
-     * @param epoch in which a command has made the delta. The replica refuses the delta if that epoch has ended
+     * @param epoch in which a command has made the delta. The replica refuses the delta if that epoch has ended. Only
+     *     a node of format 8 sets it
      */
     public record Apply(long placement, Delta delta, String requestId, long deadlineNanos, HomeEpoch epoch)
             implements StorageCall.Timed<Confirmation> {

@@ -87,7 +87,7 @@ class CallsOnTheWireTest {
         cross(new HomeCall.Replicated(1, PROGRAM, deadline), true);
         cross(
                 new HomeCall.ListUnreplicated(1, deadline),
-                List.of(CommittedProgram.ofFinal(WRITES), new CommittedProgram(WRITES, 4)));
+                List.of(new CommittedProgram(WRITES, 0), new CommittedProgram(WRITES, 4)));
         cross(new HomeCall.Drain(1, deadline), true);
         cross(new HomeCall.Drain(1, deadline), false);
         cross(new HomeCall.ReportLoad(1, 2, 300, deadline), 400L);
