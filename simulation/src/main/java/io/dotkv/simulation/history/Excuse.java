@@ -31,9 +31,7 @@ public enum Excuse {
     /** A write had not left its region when that was given up. */
     REGION_GIVEN_UP(false),
     /** A transaction or script of database 0 has had an unknown outcome where commands have no home. */
-    PARTIAL_TRANSACTION(false),
-    /** A node still had a connection to a process that had ended in a cut. */
-    DEAD_CONNECTION(false);
+    PARTIAL_TRANSACTION(false);
 
     private final boolean isForCountingTwice;
 

@@ -21,7 +21,6 @@ public final class NodeNetwork extends SimulatedNetwork<NodeProcess> {
     private final List<SimulatedConnection> connections = new ArrayList<>();
     private final SimulatedLinks links = new SimulatedLinks();
     private NetworkProfile weather;
-    private long allNoticedNanos;
 
     public NodeNetwork(SimulatedTime time, RandomSource random, Trace trace, NetworkProfile weather) {
         super(random, weather, trace::event);
@@ -95,16 +94,6 @@ public final class NodeNetwork extends SimulatedNetwork<NodeProcess> {
 
     void remove(SimulatedConnection connection) {
         connections.remove(connection);
-    }
-
-    /** A process has ended in a cut, so the other end of a connection is not told. */
-    void endedUnheard() {
-        allNoticedNanos = nowNanos() + KEEP_ALIVE_NANOS;
-    }
-
-    /** The time at which the last connection to a process that has ended in a cut is found broken. */
-    public long allNoticedNanos() {
-        return allNoticedNanos;
     }
 
     /** The connections between two hosts break, as seen from both ends. */

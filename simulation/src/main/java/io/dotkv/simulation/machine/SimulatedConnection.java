@@ -117,12 +117,23 @@ final class SimulatedConnection {
             return;
         }
         NodeProcess other = process == client ? server : client;
-        boolean told = network.isOpen(process.host(), other.host());
-        long afterNanos = told ? network.delayNanos(process.host(), other.host()) : NodeNetwork.KEEP_ALIVE_NANOS;
-        if (!told) {
-            network.endedUnheard();
+        if (network.isOpen(process.host(), other.host())) {
+            other.in(network.delayNanos(process.host(), other.host()), () -> breakOff("the other process has ended"));
+        } else {
+            probe(other, process.host(), network.nowNanos() + NodeNetwork.KEEP_ALIVE_NANOS);
         }
-        other.in(afterNanos, () -> breakOff("the other process has ended"));
+    }
+
+    /** A process has ended in a cut. The first heartbeat that gets through finds that out, or else the keepalive. */
+    private void probe(NodeProcess survivor, Host ofEnded, long untilNanos) {
+        survivor.in(RETRY_NANOS, () -> {
+            if (network.nowNanos() >= untilNanos
+                    || (network.isOpen(survivor.host(), ofEnded) && network.isOpen(ofEnded, survivor.host()))) {
+                breakOff("the other process has ended");
+            } else {
+                probe(survivor, ofEnded, untilNanos);
+            }
+        });
     }
 
     void breakOff(String why) {

@@ -6,7 +6,6 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.kernel.ports.RandomSource;
-import io.dotkv.simulation.history.Excuse;
 import io.dotkv.simulation.machine.SimulatedClock;
 import io.dotkv.simulation.machine.SimulatedNode;
 import io.dotkv.simulation.redis.CommandHistory;
@@ -31,7 +30,6 @@ final class CommandRounds {
     private static final int SWEEP_SECONDS = 90;
     private static final int UNDO_SECONDS = 15;
     private static final int CROSSING_SECONDS = 3;
-    private static final long RECONNECT_NANOS = 1_000 * ClientPorts.MILLI;
 
     private final ClientPorts ports;
     private final RedisSessions sessions;
@@ -92,22 +90,10 @@ final class CommandRounds {
 
     /** Lets so many clients make so many calls each, in quick succession, when no fault is left. */
     CompletableFuture<?> workCalmly(CommandHistory history, int clients, int callsOfClient) {
-        return awaitConnections()
-                .thenCompose(_ -> all(IntStream.range(0, clients).mapToObj(_ -> {
+        return all(IntStream.range(0, clients).mapToObj(_ -> {
                     Iterator<Integer> calls = IntStream.range(0, callsOfClient).iterator();
                     return work(history, 5, () -> Iterators.advance(calls, 1) == 1);
-                })));
-    }
-
-    /** A connection to a process that has ended in a cut is a fault until it has been replaced. */
-    private CompletableFuture<?> awaitConnections() {
-        long leftNanos = ports.world().network().allNoticedNanos() + RECONNECT_NANOS - ports.nowNanos();
-        if (leftNanos > 0) {
-            ports.history().excuses().use(Excuse.DEAD_CONNECTION, "the calm clients");
-        }
-        CompletableFuture<Void> replaced = new CompletableFuture<>();
-        ports.client().in(Math.max(0, leftNanos), () -> replaced.complete(null));
-        return replaced;
+                }));
     }
 
     /** Runs a step after each pause, while it says that there is to be another. */
