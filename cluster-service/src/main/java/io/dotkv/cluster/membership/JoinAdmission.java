@@ -44,7 +44,7 @@ public final class JoinAdmission {
     /** Refuses a sender that may not exchange state with this node. */
     public void check(Knowledge theirs) {
         checkCluster(theirs.clusterId());
-        checkRival(theirs.sender());
+        checkRival(theirs);
         checkDeparted(theirs.sender());
         checkFormat(theirs.sender());
     }
@@ -96,11 +96,14 @@ public final class JoinAdmission {
         }
     }
 
-    /** Refuses another node of this node's own name. */
-    void checkRival(Member sender) {
-        if (isRival(sender)) {
-            throw taken(sender, table.own());
+    /** Refuses another node of this node's own name. A node that has no cluster yet does not stop a member of one. */
+    private void checkRival(Knowledge theirs) {
+        if (!isRival(theirs.sender())) {
+            return;
         }
+        throw table.clusterId().isEmpty() && !theirs.clusterId().isEmpty()
+                ? new PeerRefusedException(Reason.NAME_IN_DOUBT, "it has the same name, and has not joined a cluster")
+                : taken(theirs.sender(), table.own());
     }
 
     public boolean isRival(Member sender) {

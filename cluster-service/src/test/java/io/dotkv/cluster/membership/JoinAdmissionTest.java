@@ -9,6 +9,7 @@ import io.dotkv.cluster.api.ClusterPeer.Knowledge;
 import io.dotkv.cluster.api.Health;
 import io.dotkv.cluster.api.Member;
 import io.dotkv.cluster.api.MemberTest;
+import io.dotkv.cluster.api.PeerRefusedException.Reason;
 import io.dotkv.cluster.api.state.RuleChange;
 import io.dotkv.cluster.api.state.StateChange;
 import io.dotkv.cluster.api.state.States;
@@ -42,6 +43,20 @@ class JoinAdmissionTest {
         for (int format : List.of(Feature.UNKNOWN_FORMAT, Feature.OLDEST_FORMAT - 1)) {
             assertThatThrownBy(() -> admit(member("b", format))).hasMessageContaining("Upgrade that node");
         }
+    }
+
+    @Test
+    void aNewcomerDoesNotStopTheMemberWhoseNameItHas() {
+        table.put(member("a", Feature.CURRENT_FORMAT));
+        Knowledge namesake = new Knowledge(
+                MemberTest.member("a", 1, Health.ALIVE, "other", 0),
+                List.of(),
+                Optional.of(States.formation("a", "c")),
+                0);
+
+        assertThatThrownBy(() -> admission.check(namesake)).hasFieldOrPropertyWithValue("reason", Reason.NAME_IN_DOUBT);
+        table.learn(Agreement.of(States.formedBy("a", "c")));
+        assertThatThrownBy(() -> admission.check(namesake)).hasFieldOrPropertyWithValue("reason", Reason.NAME_TAKEN);
     }
 
     @Test

@@ -41,7 +41,7 @@ public final class States {
                 .in(Arrays.stream(names).map(name -> name.substring(0, 2)).toList(), RegionReplicas.NONE));
     }
 
-    private static Formation formation(String... names) {
+    public static Formation formation(String... names) {
         List<NodeId> founders = Arrays.stream(names).map(NodeId::new).toList();
         return new Formation(
                 "ab".repeat(16),
