@@ -30,10 +30,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Commits the writes that a program has made at one node without an epoch. The replica that has staged them commits
- * them at once. If all have the same replicas, each other replica gets them in one call, and the committing replica makes
- * reads, writes and pulls of the changed rows wait until it is told that a second replica has them. Pulls and read
- * repairs could otherwise copy only some of the writes, and the rest would be lost if the committing replica lost its
- * disk.
+ * them at once. If all have the same replicas, each other replica gets them in one call, and the committing replica
+ * makes reads, writes and pulls of the changed rows wait until it is told that a second replica has them. Pulls and
+ * read repairs could otherwise copy only some of the writes, and the rest would be lost if the committing replica lost
+ * its disk.
  *
  * <p>The commit is sent again only after a refusal, and never after a lost answer. So no earlier call can still commit
  * the writes after a later call has reported them as not applied.

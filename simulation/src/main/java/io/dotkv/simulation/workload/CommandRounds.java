@@ -91,9 +91,9 @@ final class CommandRounds {
     /** Lets so many clients make so many calls each, in quick succession, when no fault is left. */
     CompletableFuture<?> workCalmly(CommandHistory history, int clients, int callsOfClient) {
         return all(IntStream.range(0, clients).mapToObj(_ -> {
-                    Iterator<Integer> calls = IntStream.range(0, callsOfClient).iterator();
-                    return work(history, 5, () -> Iterators.advance(calls, 1) == 1);
-                }));
+            Iterator<Integer> calls = IntStream.range(0, callsOfClient).iterator();
+            return work(history, 5, () -> Iterators.advance(calls, 1) == 1);
+        }));
     }
 
     /** Runs a step after each pause, while it says that there is to be another. */

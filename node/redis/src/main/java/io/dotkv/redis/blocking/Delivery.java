@@ -189,9 +189,9 @@ final class Delivery {
     }
 
     /**
-     * Stores a {@link PopRecord} for a pop that the client has yet to confirm by a further command, so that any node can
-     * push the elements back if this node dies. The pop stands even if the record cannot be written, because clients
-     * must be able to empty the queues of a full storage.
+     * Stores a {@link PopRecord} for a pop that the client has yet to confirm by a further command, so that any node
+     * can push the elements back if this node dies. The pop stands even if the record cannot be written, because
+     * clients must be able to empty the queues of a full storage.
      *
      * <p>{@code counts} says how often each element was pushed back before. An element that has reached the limit of
      * {@link ReturnCounts} is not pushed back again, or it would return for ever if its clients never confirm.
