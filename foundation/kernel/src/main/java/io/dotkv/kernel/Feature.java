@@ -24,6 +24,7 @@ public enum Feature {
 
     private final int firstFormat;
 
+    @SuppressWarnings("UnusedMethod") // There is no feature until the first change after a release.
     Feature(int firstFormat) {
         this.firstFormat = firstFormat;
     }
