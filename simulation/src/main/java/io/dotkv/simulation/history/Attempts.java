@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 public final class Attempts {
     private final LongSupplier nowNanos;
     private final Map<Key, Map<String, List<Attempt>>> byKey = new TreeMap<>();
+    /** The commands whose changes have become part of a later write, and so have no delta. */
+    private final List<Command> folded = new ArrayList<>();
+
     private final WriteNames names = new WriteNames();
     private final Excuses excuses = new Excuses();
 
@@ -60,6 +63,12 @@ public final class Attempts {
         }
     }
 
+    /** A command has changed its key as part of a later write. Only {@link #count} tells of it from now on. */
+    public void endFolded(Attempt attempt) {
+        end(attempt, null);
+        attempt.call().command().ifPresent(folded::add);
+    }
+
     private List<Attempt> of(Key key, String requestId) {
         return byKey.getOrDefault(key, Map.of()).getOrDefault(requestId, new ArrayList<>());
     }
@@ -73,7 +82,8 @@ public final class Attempts {
 
     /** How many attempts of some commands have run, or may have. */
     public long count(Key key, Predicate<Command> isMeant) {
-        return of(key, isMeant).size();
+        return of(key, isMeant).size()
+                + folded.stream().filter(each -> each.key().equals(key) && isMeant.test(each)).count();
     }
 
     /** How many of those lacked the change of an earlier one. */

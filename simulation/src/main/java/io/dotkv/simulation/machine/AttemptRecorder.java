@@ -116,6 +116,10 @@ final class AttemptRecorder {
     }
 
     private void ended(Attempt attempt, @Nullable Execution execution) {
+        if (execution != null && execution.isFolded()) {
+            attempts.endFolded(attempt);
+            return;
+        }
         Delta made = execution == null ? null : execution.delta();
         attempts.end(attempt, made);
         if (execution != null && made != null) {
