@@ -83,7 +83,9 @@ public final class Attempts {
     /** How many attempts of some commands have run, or may have. */
     public long count(Key key, Predicate<Command> isMeant) {
         return of(key, isMeant).size()
-                + folded.stream().filter(each -> each.key().equals(key) && isMeant.test(each)).count();
+                + folded.stream()
+                        .filter(each -> each.key().equals(key) && isMeant.test(each))
+                        .count();
     }
 
     /** How many of those lacked the change of an earlier one. */
