@@ -62,7 +62,6 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
     /** A home that hangs is replaced within a second after its call is overdue. These looks notice that sooner. */
     private static final long QUICK_LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(15);
 
-    private final CommandSequence sequence;
     private final RunCommands operation;
     private final CommandCoordination coordination;
     private final StrayLatches strays;
@@ -102,7 +101,6 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
             CommandSequence sequence, TopologyTargets targets, long sizeBytes, RequestPorts port, StrayLatches strays) {
         super("coordinate commands", port);
         this.strays = strays;
-        this.sequence = sequence;
         this.operation = sequence.operation();
         this.targets = targets;
         this.epochs = new EpochCheck(operation, targets);
