@@ -12,6 +12,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,9 +105,20 @@ public final class SlotElements {
         return taken;
     }
 
-    /** Removes elements from one end. */
+    /**
+     * Removes elements from one end, and skips the elements that are already marked as removed in the slot's edit. That
+     * is how a blocking pop passes over the elements that other clients have claimed.
+     */
     public List<Element> pop(boolean isLast, long most) {
-        List<Element> popped = take(walk(Range.ALL, isLast, 0), most);
+        Iterable<Element> walk = walk(Range.ALL, isLast, 0);
+        SequencedMap<Bytes, Edit.Change> gone = slot.edit().elements();
+        List<Element> popped = take(
+                gone.isEmpty()
+                        ? walk
+                        : () -> StreamSupport.stream(walk.spliterator(), false)
+                                .filter(each -> !gone.containsKey(each.name()))
+                                .iterator(),
+                most);
         popped.forEach(this::remove);
         return popped;
     }

@@ -1,6 +1,7 @@
 package io.dotkv.launcher.node;
 
 import io.dotkv.kernel.DatabaseKeys;
+import io.dotkv.kernel.Feature;
 import io.dotkv.net.HostPort;
 import io.dotkv.redis.blocking.PendingPops;
 import io.dotkv.redis.blocking.UnconfirmedPops;
@@ -112,7 +113,7 @@ final class RedisServices {
         this.pending = new PendingPops(
                 layer,
                 unchecked,
-                new PendingPops.Members(settings.name(), layer::view),
+                new PendingPops.Members(settings.name(), layer::view, () -> layer.supports(Feature.BATCHES)),
                 ports.scheduler(),
                 ports.random());
         this.unconfirmed = choice.redelivering().isEmpty()

@@ -5,6 +5,7 @@ import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.LatchRequest;
+import io.dotkv.commands.verbs.Claim;
 import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.storage.api.Requests;
 import java.util.List;
@@ -144,10 +145,10 @@ public record RunCommands(
 
     @Override
     public boolean isFollowUp() {
-        return holder != 0
+        return (holder != 0 || (requests.getFirst() instanceof Command first && Claim.isEndedBy(first)))
                 && requests.stream()
                         .allMatch(request -> request instanceof Command command
-                                ? command.verb().equals(Verbs.REMOVE)
+                                ? command.verb().equals(Verbs.REMOVE) || Claim.isEndedBy(command)
                                 : LatchRequest.keepsOrReleases(request));
     }
 }

@@ -80,6 +80,11 @@ interface CommandTargets {
         return hasEpochs(partition, request) ? epochOf(partition) : HomeEpoch.NONE;
     }
 
+    /** Whether homes commit their commands in batches. */
+    default boolean usesBatches() {
+        return false;
+    }
+
     /** Whether the commands of two partitions can be in one batch. */
     default boolean haveSameReplicas(PartitionId some, PartitionId other) {
         return true;

@@ -58,7 +58,7 @@ final class DirectStep extends Timers.Alarm {
             return otherwise.run(new CommandSequence(operation, 1));
         }
         Topology topology = targets.topology();
-        boolean isBatched = !epoch.isNone();
+        boolean isBatched = !epoch.isNone() && targets.usesBatches();
         DirectStep step = new DirectStep(operation, topology.all().getFirst(), port, otherwise);
         step.own.execute(
                 new Requests.Execute(
@@ -127,7 +127,10 @@ final class DirectStep extends Timers.Alarm {
         }
         EpochCheck check = new EpochCheck(operation, targets);
         List<ProgramEpochs.Use> ofCall = targets.usesOf(operation.requests().subList(0, executions.size()), epoch);
-        check.confirm(check.with(ofCall), trouble -> answered(trouble == null ? outcome : Outcome.unknown(trouble)));
+        check.confirmAfter(
+                SeenWrites.await(SeenWrites.of(operation.requests(), executions), own, targets, port, operation),
+                check.with(ofCall),
+                trouble -> answered(trouble == null ? outcome : Outcome.unknown(trouble)));
     }
 
     /** Reserves memory for the reply of a single read, until the step ends. */

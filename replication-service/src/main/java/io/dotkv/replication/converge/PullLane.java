@@ -1,5 +1,6 @@
 package io.dotkv.replication.converge;
 
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.ReplicationPorts;
@@ -184,7 +185,7 @@ final class PullLane {
                 current.placement(),
                 number.getAsInt(),
                 part.partitions(),
-                current.all().getFirst().timeOfClocks(wallMillis));
+                current.supports(Feature.BATCHES) ? current.all().getFirst().timeOfClocks(wallMillis) : wallMillis);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.dotkv.replication.coordinate;
 
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.NodeId;
@@ -140,7 +141,7 @@ public final class PendingRead extends RunningCoordination<ReadEffect> {
     protected void carryOut(ReadEffect effect) {
         switch (effect) {
             case ReadEffect.Ask(int replica) ->
-                replicas[replica].read(request(), outcome -> answered(replica, outcome));
+                replicas[replica].read(requestTo(replicas[replica]), outcome -> answered(replica, outcome));
             case ReadEffect.Answer(Row row, List<NodeId> answeredBy) ->
                 reply(result, new Result.Done<>(new JoinedRow(row, answeredBy)), 0);
             case ReadEffect.Fail(Failure failure) ->
@@ -165,7 +166,7 @@ public final class PendingRead extends RunningCoordination<ReadEffect> {
                     told instanceof Outcome.Done<List<PartitionClock>>(List<PartitionClock> clocks) && !clocks.isEmpty()
                             ? clocks.getFirst().clock()
                             : DotSet.EMPTY;
-            replica.read(request(), afterwards -> {
+            replica.read(requestTo(replica), afterwards -> {
                 decide(() -> coordination.verified(clock, afterwards));
                 closed();
             });
@@ -189,7 +190,10 @@ public final class PendingRead extends RunningCoordination<ReadEffect> {
         });
     }
 
-    private Requests.Read request() {
-        return new Requests.Read(topology.placement(), key, deadlineNanos, held, isLocal, mayBeStale);
+    /** A storage of an earlier format has no batches, and would not understand a packed read that may be stale. */
+    private Requests.Read requestTo(ReplicaClient replica) {
+        boolean isMarked = mayBeStale
+                && (topology.supports(Feature.BATCHES) || replica.storage().isInProcess());
+        return new Requests.Read(topology.placement(), key, deadlineNanos, held, isLocal, isMarked);
     }
 }

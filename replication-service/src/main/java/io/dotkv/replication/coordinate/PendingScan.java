@@ -2,6 +2,7 @@ package io.dotkv.replication.coordinate;
 
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.collections.Kind;
@@ -308,7 +309,7 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
     }
 
     private boolean hasHome(Key key) {
-        return topology.hasEpochs(topology.partitionOf(key), scan.level());
+        return topology.supports(Feature.BATCHES) && topology.hasEpochs(topology.partitionOf(key), scan.level());
     }
 
     private synchronized boolean holdString(long bytes) {

@@ -1,6 +1,7 @@
 package io.dotkv.replication.coordinate;
 
 import io.dotkv.replication.api.Consistency;
+import io.dotkv.storage.api.HomeEpoch;
 import io.dotkv.storage.api.PackedWrites;
 import io.dotkv.storage.api.StampedWrite;
 import java.util.function.Supplier;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param subject names the write in messages
  * @param packed the writes that go to the replicas of the home together, of which {@code write} is the first; null for
  *     one write
+ * @param epoch in which a command has made the write; replicas refuse the write if that epoch has ended
  */
 public record SpreadRequest(
         StampedWrite write,
@@ -20,9 +22,10 @@ public record SpreadRequest(
         long deadlineNanos,
         OnFailure onFailure,
         Supplier<String> subject,
-        @Nullable PackedWrites packed) {
+        @Nullable PackedWrites packed,
+        HomeEpoch epoch) {
 
-    /** Of one write. */
+    /** Of one write that no command has made. */
     public SpreadRequest(
             StampedWrite write,
             Consistency level,
@@ -30,7 +33,7 @@ public record SpreadRequest(
             long deadlineNanos,
             OnFailure onFailure,
             Supplier<String> subject) {
-        this(write, level, requestId, deadlineNanos, onFailure, subject, null);
+        this(write, level, requestId, deadlineNanos, onFailure, subject, null, HomeEpoch.NONE);
     }
 
     /** What happens if too few replicas confirm the write. A newer layout always causes another round. */

@@ -73,7 +73,13 @@ final class SimulatedStorage implements Storage {
                         "commit",
                         it,
                         there -> new HomeCall.Commit(
-                                it.placement(), it.holder(), it.program(), it.writes(), it.holdsBack(), there)));
+                                it.placement(),
+                                it.holder(),
+                                it.program(),
+                                it.writes(),
+                                it.holdsBack(),
+                                it.epoch(),
+                                there)));
             // The storage answers the other calls to a home without checking their deadline, so that deadline need not
             // be converted to the storage's clock.
             case HomeCall.FindFewKeys it ->
@@ -176,6 +182,7 @@ final class SimulatedStorage implements Storage {
                         sent.instantMillis(),
                         sent.mode(),
                         there,
+                        null,
                         sent.ticket()));
     }
 

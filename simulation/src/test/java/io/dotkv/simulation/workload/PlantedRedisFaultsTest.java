@@ -220,6 +220,7 @@ class PlantedRedisFaultsTest {
                                         call.instantMillis(),
                                         call.mode(),
                                         call.deadlineNanos(),
+                                        null,
                                         call.ticket())));
             }
         };

@@ -35,6 +35,7 @@ import io.dotkv.storage.api.BatchCall;
 import io.dotkv.storage.api.CommandBatch;
 import io.dotkv.storage.api.CommittedProgram;
 import io.dotkv.storage.api.HomeCall;
+import io.dotkv.storage.api.HomeEpoch;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PackedWrites;
 import io.dotkv.storage.api.Partitioning;
@@ -294,7 +295,8 @@ class RuleChangeTest {
         CommandBatch late = writeBeforeAChange();
         PackedWrites writes = new PackedWrites(late.writes());
         long placement = isPlanted ? c.layout().version() : late.placement();
-        recovered.add(CommittedProgram.decode(new CommittedProgram(writes, placement).encode()));
+        recovered.add(CommittedProgram.decode(
+                new CommittedProgram(writes, HomeEpoch.NONE, placement, new TreeMap<>()).encode()));
         assertBackOnlyIfPlanted();
     }
 

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -123,8 +124,7 @@ public final class Requests {
      *
      * @param requestId the id of the mutation that made the delta, or {@link WriteId#WITHOUT_NAME} if nobody retries
      *     that mutation; empty for a repair
-     * @param epoch in which a command has made the delta. The replica refuses the delta if that epoch has ended. Only
-     *     a node of format 8 sets it
+     * @param epoch in which a command has made the delta. The replica refuses the delta if that epoch has ended
      */
     public record Apply(long placement, Delta delta, String requestId, long deadlineNanos, HomeEpoch epoch)
             implements StorageCall.Timed<Confirmation> {
@@ -358,6 +358,8 @@ public final class Requests {
      * @param id the id of the first request; the following requests have the next ids
      * @param holder the program that acquires the latches of the keys; 0 for none
      * @param instantMillis the wall time at which the commands take place; 0 for the replica's present time
+     * @param onStaged is told of the change before the answer, if the change may be sent to other replicas before it is
+     *     durable here. Only for a single command at a storage {@linkplain Storage#isInProcess in this process}
      * @param ticket under which the batch of the call carries its replies; null if the answer cannot be lost
      */
     public record Execute(
@@ -368,6 +370,7 @@ public final class Requests {
             long instantMillis,
             Mode mode,
             long deadlineNanos,
+            @Nullable Consumer<Execution> onStaged,
             @Nullable CallTicket ticket)
             implements StorageCall.Timed<List<Execution>> {
 
@@ -379,7 +382,7 @@ public final class Requests {
                 long instantMillis,
                 Mode mode,
                 long deadlineNanos) {
-            this(placement, requests, id, holder, instantMillis, mode, deadlineNanos, null);
+            this(placement, requests, id, holder, instantMillis, mode, deadlineNanos, null, null);
         }
 
         /** A latch ends this long after its holder has last used or renewed it. */
@@ -436,7 +439,6 @@ public final class Requests {
             MAY_LACK_EXPIRY,
             /**
              * The home runs the commands only after its recovery, and commits their changes in a {@link CommandBatch}.
-             * A call with an epoch is refused without this option.
              */
             BATCHED,
 

@@ -138,7 +138,7 @@ public final class Latches {
         }
     }
 
-    public boolean isAnyHeld() {
+    boolean isAnyHeld() {
         return isAnyHeld;
     }
 
@@ -244,7 +244,7 @@ public final class Latches {
      * Ends the latches whose time has passed, and wakes all waiting tasks, so that each sees its own deadline. Returns
      * whether a latch has ended.
      */
-    public boolean endDue(long nowNanos) {
+    boolean endDue(long nowNanos) {
         return end(latch -> noteIfExpired(latch, nowNanos));
     }
 
@@ -265,7 +265,7 @@ public final class Latches {
     }
 
     /** Grants no latch from now on, because no timer would end it, and its waiters would never be woken. */
-    public void endAll() {
+    void endAll() {
         synchronized (this) {
             isClosed = true;
         }

@@ -61,7 +61,7 @@ final class ShardMaintenance {
         replicas = List.copyOf(owned);
         before.stream().filter(replica -> !owned.contains(replica)).forEach(replica -> {
             replica.proposer().waits().endAll();
-            replica.holds().latches().endAll();
+            replica.holds().endAll();
         });
     }
 
@@ -180,7 +180,7 @@ final class ShardMaintenance {
             replica.shareGapMemory(owned.size() / Math.max(1, withGaps));
             replica.proposer().onExpiry(onExpiry);
             replica.maintainGroups(clock);
-            if (replica.holds().latches().endDue(clock.monotonicNanos())) {
+            if (replica.holds().endDue(clock.monotonicNanos())) {
                 latchExpiries.incrementAndGet();
             }
         }

@@ -11,6 +11,7 @@ import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.proto.storage.v1.CallBatchRequest;
@@ -61,7 +62,7 @@ class BatchesOnTheWireTest {
             CallReceipt.unknown(TICKET));
     private static final CommandBatch BATCH = new CommandBatch(ID, TERMS, 7, CallsOnTheWireTest.WRITES, RECEIPTS);
 
-    private final Crossing wire = new Crossing();
+    private final Crossing wire = new Crossing(Feature.CURRENT_FORMAT);
     private final long deadline = wire.deadlineNanos();
 
     @AfterEach
@@ -127,7 +128,7 @@ class BatchesOnTheWireTest {
             var requests = List.of(new LatchRequest(LatchRequest.Action.RELEASE, WRITE.key()));
 
             wire.cross(
-                    new Requests.Execute(7, requests, new CommandId(1, 2), 0, 0, mode, deadline, TICKET),
+                    new Requests.Execute(7, requests, new CommandId(1, 2), 0, 0, mode, deadline, null, TICKET),
                     List.of(Execution.unchanged(Reply.OK)));
         }
     }

@@ -34,6 +34,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -78,7 +79,8 @@ public final class PendingPops {
     private Map<Bytes, Integer> absences = Map.of();
     private long pauses;
 
-    public record Members(NodeId self, Supplier<Optional<ClusterView>> view) {}
+    /** @param areUpgraded whether all members know the verbs of pending pops */
+    public record Members(NodeId self, Supplier<Optional<ClusterView>> view, BooleanSupplier areUpgraded) {}
 
     /** @param databases which check no roles */
     public PendingPops(
@@ -102,9 +104,14 @@ public final class PendingPops {
         return CompletableFuture.allOf(open.values().toArray(CompletableFuture<?>[]::new));
     }
 
+    boolean arePossible() {
+        return members.areUpgraded().getAsBoolean();
+    }
+
     /** The pending pops of all nodes. The stage completes on any thread, and fails with the error of a scan. */
     public CompletionStage<List<PopRow>> all() {
-        return collect(Optional.empty(), new ArrayList<>());
+        List<PopRow> found = new ArrayList<>();
+        return arePossible() ? collect(Optional.empty(), found) : CompletableFuture.completedFuture(found);
     }
 
     private CompletionStage<List<PopRow>> collect(Optional<PageToken> from, List<PopRow> found) {
@@ -181,6 +188,7 @@ public final class PendingPops {
             dueSweeps.set(SWEEPS);
         }
         if (!present.isEmpty()
+                && arePossible()
                 && (dueSweeps.getAndUpdate(due -> Math.max(0, due - 1)) > 0 || ++pauses % QUIET_PAUSES == 0)) {
             var _ = new Sweep().run().whenComplete((_, _) -> start());
         } else {

@@ -43,18 +43,32 @@ final class KeyspaceCommands {
     }
 
     static CommandSpec reading(String name, int arity, Handler.Local handler) {
-        Handler.OnKeys nested =
-                (session, request, keyspace) -> beforeListing(keyspace).thenCompose(_ -> handler.run(session, request));
+        Handler.OnKeys nested = (session, request, keyspace) ->
+                beforeListing(keyspace).thenCompose(_ -> afterPops(handler).run(session, request));
         return new CommandSpec(
-                name, arity, Set.of(Flag.READONLY), KeyPositions.NONE, new Handler.TwoWays(handler, nested));
+                name, arity, Set.of(Flag.READONLY), KeyPositions.NONE, new Handler.TwoWays(afterPops(handler), nested));
     }
 
     private static CommandSpec listing(String name, int arity, Lister lister) {
-        Handler.Local alone = (session, request) -> lister.run(session, request, () -> {});
-        Handler.OnKeys nested = (session, request, keyspace) ->
-                beforeListing(keyspace).thenCompose(_ -> lister.run(session, request, keyspace::requireTimeToList));
+        Handler.Local alone = afterPops((session, request) -> lister.run(session, request, () -> {}));
+        Handler.OnKeys nested = (session, request, keyspace) -> beforeListing(keyspace)
+                .thenCompose(_ -> afterPops((_, _) -> lister.run(session, request, keyspace::requireTimeToList))
+                        .run(session, request));
         return new CommandSpec(
                 name, arity, Set.of(Flag.READONLY), KeyPositions.NONE, new Handler.TwoWays(alone, nested));
+    }
+
+    /**
+     * Delays a handler until the elements that blocked clients have popped are removed. A listing ignores claims, so it
+     * would otherwise show a key whose last element a client has already got.
+     */
+    private static Handler.Local afterPops(Handler.Local handler) {
+        return (session, request) -> {
+            CompletionStage<?> removed = session.databases().arrivals().removed();
+            return removed.toCompletableFuture().isDone()
+                    ? handler.run(session, request)
+                    : removed.thenComposeAsync(_ -> handler.run(session, request), session.scheduler()::execute);
+        };
     }
 
     /**

@@ -11,8 +11,12 @@ import io.dotkv.commands.Verb;
 import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
+import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.ElementRows;
+import io.dotkv.kernel.encoding.ByteReader;
+import io.dotkv.kernel.encoding.ByteWriter;
+import io.dotkv.kernel.encoding.Encoding;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.proto.storage.v1.ExecuteRequest;
 import io.dotkv.proto.storage.v1.ExecuteResponse;
@@ -76,6 +80,7 @@ public final class CommandCodec {
                 AlgebraCodec.millis(request.getInstantMillis()),
                 modeOf(request).in(EpochCodec.decode(request.getEpoch())),
                 deadlineNanos,
+                null,
                 request.hasTicket() ? BatchCodec.decode(request.getTicket()) : null);
     }
 
@@ -94,7 +99,7 @@ public final class CommandCodec {
 
     private static io.dotkv.proto.storage.v1.Command encode(KeyRequest request) {
         return switch (request) {
-            case Command command -> messageOf(command);
+            case Command command -> message(command.verb().name(), command.key(), command.arguments());
             case LatchRequest latch ->
                 io.dotkv.proto.storage.v1.Command.newBuilder()
                         .setKey(AlgebraCodec.encode(latch.key().bytes()))
@@ -105,12 +110,21 @@ public final class CommandCodec {
         };
     }
 
-    private static io.dotkv.proto.storage.v1.Command messageOf(Command command) {
-        var message = io.dotkv.proto.storage.v1.Command.newBuilder()
-                .setVerb(command.verb().name())
-                .setKey(AlgebraCodec.encode(command.key().bytes()));
-        command.arguments().forEach(argument -> message.addArguments(AlgebraCodec.encode(argument)));
+    public static io.dotkv.proto.storage.v1.Command message(String verb, Key key, List<Bytes> arguments) {
+        var message =
+                io.dotkv.proto.storage.v1.Command.newBuilder().setVerb(verb).setKey(AlgebraCodec.encode(key.bytes()));
+        arguments.forEach(argument -> message.addArguments(AlgebraCodec.encode(argument)));
         return message.build();
+    }
+
+    public static Bytes encode(Dot event) {
+        ByteWriter dot = new ByteWriter(16);
+        Encoding.writeDot(dot, event);
+        return Bytes.wrap(dot.toByteArray());
+    }
+
+    public static Dot decodeDot(Bytes word) throws MalformedException {
+        return Encoding.readDot(new ByteReader(word.array()));
     }
 
     private static KeyRequest decode(io.dotkv.proto.storage.v1.Command command) throws MalformedException {
@@ -149,6 +163,9 @@ public final class CommandCodec {
             var encoded = message.addExecutionsBuilder()
                     .setReply(ReplyCodec.encode(execution.reply()))
                     .setFence(execution.fence());
+            if (execution.unconfirmed() != null) {
+                encoded.setUnconfirmed(AlgebraCodec.encode(encode(execution.unconfirmed())));
+            }
             if (execution.delta() != null) {
                 encoded.setDelta(AlgebraCodec.encode(
                                 PayloadArguments.leaveOut(execution.delta(), arguments, encoded::addPayloadArguments)))
@@ -178,10 +195,14 @@ public final class CommandCodec {
     private static Execution decode(io.dotkv.proto.storage.v1.Execution execution, KeyRequest request)
             throws MalformedException {
         Reply reply = ReplyCodec.decode(execution.getReply());
+        Dot unconfirmed = execution.getUnconfirmed().isEmpty()
+                ? null
+                : decodeDot(AlgebraCodec.decode(execution.getUnconfirmed()));
         if (execution.getFolded()) {
-            return Execution.folded(reply, execution.getDeleted() ? Executed.Effect.DELETED : Executed.Effect.CHANGED);
+            return Execution.folded(reply, execution.getDeleted() ? Executed.Effect.DELETED : Executed.Effect.CHANGED)
+                    .after(unconfirmed);
         } else if (!execution.hasDelta()) {
-            return Execution.unchanged(reply);
+            return Execution.unchanged(reply).durable(execution.getFence()).after(unconfirmed);
         }
         Delta delta = PayloadArguments.restore(
                 AlgebraCodec.decode(execution.getDelta()), argumentsOf(request), execution.getPayloadArgumentsList());
@@ -197,6 +218,7 @@ public final class CommandCodec {
                 delta,
                 execution.getRequestId(),
                 execution.getFence(),
-                Math.clamp(execution.getUndoBytes(), 0, Integer.MAX_VALUE));
+                Math.clamp(execution.getUndoBytes(), 0, Integer.MAX_VALUE),
+                unconfirmed);
     }
 }

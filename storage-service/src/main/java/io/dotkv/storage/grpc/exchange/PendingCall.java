@@ -109,8 +109,9 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
      *
      * @param mayPack whether the stream takes calls in the compact, packed encoding. A traced call is never packed,
      *     because that encoding has no room for a trace
+     * @param format that of the peer
      */
-    final void prepare(long nowNanos, boolean mayPack) {
+    final void prepare(long nowNanos, boolean mayPack, int format) {
         preparedNanos = nowNanos;
         packed = mayPack && trace.traceparent().isEmpty() ? pack(nowNanos) : null;
         if (packed != null) {
@@ -119,7 +120,7 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
         }
         Call.Builder call =
                 Call.newBuilder().setId(id).setTraceparent(trace.traceparent()).setTracestate(trace.tracestate());
-        message = encode(call, nowNanos).build();
+        message = encode(call, nowNanos, format).build();
         size = message.getSerializedSize();
     }
 
@@ -232,7 +233,7 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
     @Nullable
     abstract PendingCall moved();
 
-    abstract Call.Builder encode(Call.Builder call, long nowNanos);
+    abstract Call.Builder encode(Call.Builder call, long nowNanos, int format);
 
     /** The call in the compact encoding without protobuf; null if it has no such encoding. */
     @Nullable
@@ -279,7 +280,7 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
         }
 
         @Override
-        Call.Builder encode(Call.Builder call, long nowNanos) {
+        Call.Builder encode(Call.Builder call, long nowNanos, int format) {
             return call.setMutate(StorageRequestCodec.encode(request, nowNanos));
         }
 

@@ -15,11 +15,12 @@ import java.util.zip.CRC32C;
  *
  * @param digest see {@link AttemptFacts#digest}
  * @param isKept see {@link AttemptFacts#isKept}
+ * @param isPreferred see {@link AttemptFacts#isPreferred}
  */
-public record OwnAttempt(Ranking ranking, int digest, boolean isKept) {
+public record OwnAttempt(Ranking ranking, int digest, boolean isKept, boolean isPreferred) {
     /** The facts of a put that replaces a plain row. */
     public AttemptFacts ofPut(HybridTime time, HybridTime replaced) {
-        return new AttemptFacts(ranking.rankOf(time, replaced), 1, 0, digest, isKept, List.of());
+        return new AttemptFacts(ranking.rankOf(time, replaced), 1, 0, digest, isKept, List.of(), isPreferred);
     }
 
     /**
@@ -42,7 +43,8 @@ public record OwnAttempt(Ranking ranking, int digest, boolean isKept) {
                 shapeOf(delta.events(), brought),
                 digest,
                 isKept,
-                amounts);
+                amounts,
+                isPreferred);
     }
 
     /** A put of a plain value has the shape 0, as the checksum of no bytes. */

@@ -1,0 +1,130 @@
+package io.dotkv.simulation.unbatched;
+
+import static io.dotkv.simulation.SimulatedCluster.MILLI;
+import static io.dotkv.simulation.SimulatedCluster.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dotkv.commands.Command;
+import io.dotkv.commands.CommandId;
+import io.dotkv.commands.verbs.Verbs;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
+import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.api.RunCommands;
+import io.dotkv.simulation.ScriptedNode;
+import io.dotkv.simulation.SimulatedCluster;
+import io.dotkv.simulation.redis.PipelineAnswer;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * A consumer group has acknowledged the entries up to 50. It delivers the entry 51 in a read that reaches no other
+ * replica, and the entry 52 in one that does. The node of both reads is lost before either has its reply.
+ */
+@Tag("simulation")
+class UnbatchedLostDeliveryTest {
+
+    @AutoClose
+    private final SimulatedCluster cluster =
+            SimulatedCluster.of(SimulatedCluster.Setup.of(4).with(new Format7()));
+
+    private ScriptedNode other;
+    private ScriptedNode lost;
+    private long runs;
+
+    @BeforeEach
+    void loseADelivery() {
+        cluster.commanded("k");
+        cluster.pass(40 * SECOND);
+        List<String> holders = cluster.holdersOf("k");
+        ScriptedNode caller = cluster.nodes().stream()
+                .filter(node -> !holders.contains(node.name()))
+                .findFirst()
+                .orElseThrow();
+        run(caller, ".xgroup-create g 0 mkstream");
+        IntStream.rangeClosed(1, 52).forEach(id -> run(caller, "xadd " + id + " f v"));
+        ids(run(caller, ".xreadgroup g c > 50")).forEach(id -> run(caller, "xack g " + id));
+        cluster.pass(SECOND);
+        int writer = cluster.node(holders.getFirst())
+                .row("k")
+                .leaves()
+                .getFirst()
+                .dot()
+                .actor()
+                .node();
+        lost = cluster.node(caller.agreed().members().stream()
+                .filter(member -> member.number() == writer)
+                .findFirst()
+                .orElseThrow()
+                .node()
+                .name());
+        other = cluster.node(holders.get(holders.getFirst().equals(lost.name()) ? 1 : 0));
+
+        cluster.cutOneWay(lost.name(), caller.name());
+        var _ = caller.replication().run(request(".xreadgroup g c > 1", caller));
+        cluster.pass(20 * MILLI);
+        var _ = other.replication().run(request(".xreadgroup g c > 1", other));
+        cluster.pass(20 * MILLI);
+        lost.kill();
+        cluster.disconnect(lost.name(), caller.name());
+        cluster.pass(10 * SECOND);
+        assertThat(ids(run(other, ".xpending g - + 10"))).containsExactly("52-0");
+    }
+
+    @Test
+    void theNextReadDeliversTheEntryAgain() {
+        assertDeliveredAgain();
+    }
+
+    @Test
+    void soDoesAReadAfterTheLostNodeWasRemoved() {
+        other.remove(lost);
+        cluster.heal();
+        cluster.settle();
+
+        assertDeliveredAgain();
+    }
+
+    @Test
+    void aTrimUpToTheLowestPendingIdSparesTheEntry() {
+        run(other, ".xtrim 0 minid 52");
+
+        assertDeliveredAgain();
+    }
+
+    private void assertDeliveredAgain() {
+        assertThat(run(other, ".xready g >")).containsExactly("1");
+        List<String> again = ids(run(other, ".xreadgroup g c > 100"));
+        assertThat(again).contains("51-0").doesNotContain("52-0").hasSizeLessThan(10);
+        again.forEach(id -> run(other, "xack g " + id));
+        assertThat(run(other, ".xready g >")).containsExactly("0");
+    }
+
+    private static List<String> ids(List<String> words) {
+        return words.stream().filter(word -> word.endsWith("-0")).toList();
+    }
+
+    /** A line has a verb, and the words after the key. Returns the words of the reply. */
+    private List<String> run(ScriptedNode node, String line) {
+        return PipelineAnswer.of(List.of(cluster.done(node.replication().run(request(line, node)))
+                        .getFirst()
+                        .orElseThrow()
+                        .reply()))
+                .words();
+    }
+
+    private RunCommands request(String line, ScriptedNode node) {
+        String[] words = line.split(" ", -1);
+        Command command = Command.of(
+                Verbs.named(words[0]),
+                Key.of("k"),
+                Stream.of(words).skip(1).map(Bytes::utf8).toArray(Bytes[]::new));
+        return new RunCommands(
+                List.of(command), Consistency.QUORUM, new CommandId(++runs, 0), 0, false, node.deadlineNanos());
+    }
+}
