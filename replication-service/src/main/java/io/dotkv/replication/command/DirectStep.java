@@ -162,7 +162,7 @@ final class DirectStep extends Timers.Alarm {
         for (Execution execution : executions) {
             int at = results.size();
             StagedWrites staged = operation.staged();
-            // A single read has a delta if its batch has marked expired values.
+            // A single read has a delta if it has marked expired values.
             if (execution.hasWritten() && staged != null) {
                 staged.add(new StagedWrites.Write((Command) operation.requests().get(at), own.node(), execution));
             }

@@ -261,6 +261,23 @@ class NextHomeTest {
         c.nodes().forEach(node -> node.machine().clock().jump(3_600_000));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"GET a;HLEN h", "EXISTS a h", "PERSIST a;HDEL h f", "MULTI;GET a;HLEN h;EXEC"})
+    void whatASingleNodeHasShownAsExpiredStaysSoWhenItsClockIsSetBack(String finding) {
+        start(SimulatedCluster.of(1), "n1");
+        run("n1", "SET a 1 PX 100;HSET h f 1;PEXPIRE h 100");
+        c.pass(2 * SECOND);
+        assertThat(run("n1", finding)).isEqualTo("0");
+        c.node("n1").kill();
+        c.node("n1").machine().clock().jump(-3_600_000);
+        c.node("n1").start();
+        c.pass(3 * SECOND);
+
+        assertThat(run("n1", "EXISTS a h")).isEqualTo("0");
+        assertThat(run("n1", "SET a 2 NX EX 10;GETDEL a")).isEqualTo("2");
+        c.node("n1").machine().clock().jump(3_600_000);
+    }
+
     @Test
     void aReadKeepsTheRenewalOfAnotherRegion() {
         start(SimulatedCluster.ofRegions("eu=3,us=1"), "eu1");

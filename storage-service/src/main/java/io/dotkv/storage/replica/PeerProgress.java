@@ -114,6 +114,11 @@ public final class PeerProgress implements CollectionPorts.Peers {
         noteMajorityOffset();
     }
 
+    /** Whether no other node holds the partition, or no other node of the own region. */
+    public synchronized boolean areNone(boolean inRegion) {
+        return knowsOthers && (inRegion ? near() : others).isEmpty();
+    }
+
     public synchronized void regional(Optional<HeldPartition.Regional> where) {
         regional = where;
     }

@@ -316,7 +316,7 @@ public final class CommandCalls {
             long nowMillis = CommandSteps.instantOf(request, CommandSteps.commandMillis(found), 0);
             return row.leaves().size() > CommandRunner.SMALL_LEAVES
                             || LargeCollections.hasHead(row)
-                            || (request.mode().isBatched() && EarlyExpiries.areIn(row, nowMillis))
+                            || (EarlyExpiries.areIn(row, nowMillis) && CommandSteps.marksExpiries(request, found))
                             || found.replica().knowsNothing()
                             || found.replica().retries().wasRetried(key)
                             || holders.blocker(holds, key, Holders.Access.QUICK_READ) != null

@@ -1,5 +1,7 @@
 package io.dotkv.storage.collection.calls;
 
+import io.dotkv.storage.replica.PeerProgress;
+import io.dotkv.kernel.Feature;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Executed;
@@ -116,6 +118,13 @@ final class CommandSteps {
 
     static long commandMillis(StorageState.Found found) {
         return found.replica().maintenance().peers().commandMillis(found.shard().clock());
+    }
+
+    /** Whether a call writes marks for {@link EarlyExpiries}: at an elected home, and at the only replica. */
+    static boolean marksExpiries(Requests.Execute request, StorageState.Found found) {
+        PeerProgress peers = found.replica().maintenance().peers();
+        return request.mode().has(Requests.Execute.Option.BATCHED)
+                || (peers.areNone(request.mode().has(Requests.Execute.Option.LOCAL)) && peers.support(Feature.BATCHES));
     }
 
     /** A wall time that the other possible homes of a replica's partition have reached. */
@@ -301,7 +310,7 @@ final class CommandSteps {
                         : instantOf(request, nowMillis, TimeUnit.NANOSECONDS.toMillis(heldNanos)),
                 nowMillis,
                 mayAdd && shared.caches().admits(command.key()),
-                request.mode().has(Requests.Execute.Option.BATCHED)
+                marksExpiries(request, found)
                         ? new EarlyExpiries.OtherHomes(
                                 () -> reachedMillis(found),
                                 writes(command),
