@@ -59,6 +59,27 @@ final class ForwardedScriptsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
+    void aScriptThatScansMeetsEachKeyOnceWhileItChangesThem(int node) {
+        String text = """
+                for i = 101, 140 do redis.call('set', ARGV[1] .. i, 0) end
+                for i = 1, 10 do redis.call('del', ARGV[1] .. i) end
+                local cursor, sum = '0', 0
+                repeat
+                  local page = redis.call('scan', cursor, 'match', ARGV[1] .. '*', 'count', 7)
+                  for _, key in ipairs(page[2]) do sum = sum + redis.call('incr', key) end
+                  cursor = page[1]
+                until cursor == '0'
+                return sum""";
+        String prefix = "travel:scanned:" + node + ":";
+        try (RespClient client = nodes.client(node)) {
+            client.call("EVAL", "for i = 1, 100 do redis.call('set', ARGV[1] .. i, 0) end", 0, prefix);
+
+            assertThat(client.call("EVAL", text, 0, prefix)).isEqualTo(130L);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
     void eachScriptOfAPipelineTakesEffectOnceAndInOrder(int node) {
         List<String> endings = List.of("", "", "error('own')", "redis.call('dbsize')", "", "string.rep('x', 2^30)", "");
         try (RespClient client = nodes.client(node)) {

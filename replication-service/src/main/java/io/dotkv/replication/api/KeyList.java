@@ -19,7 +19,7 @@ public record KeyList(
 
     /**
      * @param key the name in its database
-     * @param kinds its Redis types; empty if Redis commands cannot see it
+     * @param kinds its Redis types; empty if Redis commands cannot see it, and all if it is uncommitted
      * @param mayHaveExpired whether the key is so near its expiry, or past it, that its home has to be asked
      */
     public record ListedKey(Bytes key, Set<Kind> kinds, boolean mayHaveExpired) {

@@ -1,10 +1,13 @@
 package io.dotkv.replication.coordinate;
 
+import com.google.common.collect.ImmutableSet;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.types.Content;
@@ -34,7 +37,10 @@ import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.RowPage;
 import io.dotkv.storage.api.RowPage.KeyedRow;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -42,6 +48,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The shell of one {@link ScanCoordination}. */
@@ -291,9 +298,14 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
     private KeyList keysOf(ScanEffect.Answer page) {
         long wallMillis = port.clock().wallMillis();
         List<KeyList.ListedKey> keys = new ArrayList<>(page.rows().size());
-        for (KeyedRow keyed : page.rows()) {
+        Set<Key> uncommitted =
+                ImmutableSet.copyOf(Objects.requireNonNull(scan.listing()).uncommitted());
+        for (KeyedRow keyed : uncommitted.isEmpty() ? page.rows() : rowsWith(uncommitted, page)) {
             Set<Kind> kinds = KeyKinds.of(keyed.key(), keyed.row(), wallMillis);
-            if (KeyKinds.expiresBy(keyed.key(), keyed.row(), wallMillis + NEAR_EXPIRY_MILLIS) && hasHome(keyed.key())) {
+            if (uncommitted.contains(keyed.key())) {
+                keys.add(new KeyList.ListedKey(DatabaseKeys.nameOf(keyed.key()), EnumSet.allOf(Kind.class)));
+            } else if (KeyKinds.expiresBy(keyed.key(), keyed.row(), wallMillis + NEAR_EXPIRY_MILLIS)
+                    && hasHome(keyed.key())) {
                 keys.add(new KeyList.ListedKey(
                         DatabaseKeys.nameOf(keyed.key()),
                         kinds.isEmpty() ? KeyKinds.of(keyed.key(), keyed.row(), 0) : kinds,
@@ -306,6 +318,22 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
         Optional<KeyPlace> next =
                 page.after().map(end -> walk != null ? walk.placeBehind(end) : new KeyPlace(end.bytes(), false));
         return new KeyList(keys, walk != null ? walk.counted() : 0, next.orElse(null));
+    }
+
+    /** The rows of a page, and an empty one for each of these keys that belongs between the page's ends. */
+    private List<KeyedRow> rowsWith(Set<Key> more, ScanEffect.Answer page) {
+        Comparator<Key> order = walk == null
+                ? Comparator.naturalOrder()
+                : Comparator.<Key, PartitionId>comparing(topology::partitionOf)
+                        .thenComparing(Comparator.naturalOrder());
+        Stream<KeyedRow> added = more.stream()
+                .filter(key -> after.isEmpty() || order.compare(key, new Key(after)) > 0)
+                .filter(key -> page.after().isEmpty()
+                        || order.compare(key, page.after().get()) <= 0)
+                .map(key -> new KeyedRow(key, Row.EMPTY));
+        return Stream.concat(page.rows().stream().filter(row -> !more.contains(row.key())), added)
+                .sorted(Comparator.comparing(KeyedRow::key, order))
+                .toList();
     }
 
     private boolean hasHome(Key key) {

@@ -1,5 +1,7 @@
 package io.dotkv.replication.coordinate;
 
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Lists;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
@@ -29,6 +31,7 @@ final class WalkRounds implements ScanRounds {
     private static final int MAX_ROUNDS = 8;
 
     private final ListedPartitions listed;
+    private final Set<PartitionId> withUncommitted;
     private final Bytes after;
     private final int start;
     private final int pageSize;
@@ -44,6 +47,9 @@ final class WalkRounds implements ScanRounds {
 
     WalkRounds(ListedPartitions listed, KeyQuery query, int pageSize) {
         this.listed = listed;
+        this.withUncommitted = query.mayCount()
+                ? ImmutableSet.copyOf(Lists.transform(query.uncommitted(), listed.partitioning()::partitionOf))
+                : Set.of();
         this.after = query.from().after();
         this.start = after.isEmpty() ? 0 : numberOf(new Key(after));
         this.pageSize = pageSize;
@@ -59,7 +65,8 @@ final class WalkRounds implements ScanRounds {
     public List<PartitionId> begin() {
         round++;
         shares.clear();
-        if (mode == ScanMode.COUNT && !window.stream().allMatch(listed::isWhole)) {
+        if (mode == ScanMode.COUNT
+                && !window.stream().allMatch(each -> listed.isWhole(each) && !withUncommitted.contains(each))) {
             mode = ScanMode.WALK;
         }
         return window;

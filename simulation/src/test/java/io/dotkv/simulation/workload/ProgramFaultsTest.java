@@ -42,6 +42,7 @@ class ProgramFaultsTest {
             new Sample("GET @a", "MULTI;INCR @a;RPUSH @b x;EXEC", "GET @a;LLEN @b", "1 1 1 1"),
             new Sample("SET @a 1", "WATCH @a;MULTI;INCR @a;EXEC", "GET @a", "2 2|nil 1"),
             new Sample("SET @a 1", "MULTI;GET @a;LLEN @b;EXEC", "GET @a", "1 0 1"),
+            new Sample("SET @b 1", "MULTI;INCR @a;DEL @b;KEYS @*;INCR @a;EXEC", "GET @a", "1 1 \\S+a 2 2"),
             new Sample("RPUSH @a x y", "LMOVE @a @b LEFT LEFT", "LLEN @a;LLEN @b", "x 1 1"),
             new Sample("RPUSH @a x y", "RENAME @a @b", "LLEN @a;LLEN @b", "0 2"),
             new Sample("GET @a", "MSETNX @a 1 @b 2", "MGET @a @b", "1 1 2"),

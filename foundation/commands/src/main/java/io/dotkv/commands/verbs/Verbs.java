@@ -125,6 +125,7 @@ public final class Verbs {
     public static final Verb SMISMEMBER = named("smismember");
     public static final Verb SREM = named("srem");
     public static final Verb STRLEN = named("strlen");
+    public static final Verb TYPE = named("type");
     public static final Verb XNEWS = named(".xnews");
     public static final Verb XREAD = named(".xread");
     public static final Verb XREADGROUP = named(".xreadgroup");

@@ -8,13 +8,13 @@ import io.dotkv.commands.Argument;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Glob;
 import io.dotkv.commands.Reply;
-import io.dotkv.commands.key.KeyVerbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.cluster.SlotSet;
+import io.dotkv.redis.database.Keyspace;
 import io.dotkv.redis.keys.KeyListing.KeyPage;
 import io.dotkv.redis.session.CommandTable;
 import io.dotkv.redis.session.Session;
@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * {@code SCAN}. A cursor is a hash of the last key that was listed, with 53 bits so that it survives as a double. The
@@ -87,15 +88,15 @@ final class CursorScan {
 
     void addTo(CommandTable table) {
         peers.answerWith(this::tell);
-        table.add(KeyspaceCommands.reading("scan", -2, (session, request) -> {
-            Asked asked = read(session, request);
+        table.add(KeyspaceCommands.listing("scan", -2, (session, request, program) -> {
+            Asked asked = read(session, request, program);
             SlotSet slots = session.share().scan();
             // No node gives a cursor with the highest bit, so a search for it would end at the start too.
             return asked.cursor() <= 0 ? list(asked, KeyPlace.START, slots) : resume(asked);
         }));
     }
 
-    private static Asked read(Session session, Request request) {
+    private static Asked read(Session session, Request request, @Nullable Keyspace program) {
         long cursor = Argument.cursor(request.words().get(1));
         Bytes pattern = Bytes.utf8("*");
         long count = 10;
@@ -112,7 +113,7 @@ final class CursorScan {
             }
         }
         return new Asked(
-                KeyListing.around(session, pattern),
+                KeyListing.around(session, pattern, program),
                 cursor,
                 (int) Math.min(count, KeyListing.MAX_PAGE_KEYS),
                 filter(pattern, kinds));
@@ -124,8 +125,7 @@ final class CursorScan {
 
     private static Set<Kind> kindsNamed(Bytes word) {
         String name = Argument.option(word);
-        Set<Kind> kinds = EnumSet.allOf(Kind.class);
-        kinds.removeIf(kind -> !KeyVerbs.typeName(kind).equals(name));
+        Set<Kind> kinds = KeyListing.kindsNamed(name);
         CommandException.unless(
                 !kinds.isEmpty() || name.equals("stream"), "ERR unknown type name '" + Argument.shown(word) + "'");
         return kinds;

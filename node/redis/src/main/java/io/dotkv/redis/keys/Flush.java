@@ -81,27 +81,16 @@ final class Flush {
             String name, @Nullable PendingPops pops, Function<Session, List<Integer>> databases) {
         Handler.Local alone =
                 (session, request) -> new Flush(session, request, null, pops).run(databases.apply(session));
-        Handler.OnKeys nested = (session, request, keyspace) -> prepare(keyspace)
+        Handler.OnKeys nested = (session, request, keyspace) -> KeyspaceCommands.beforeListing(keyspace)
                 .thenCompose(_ -> new Flush(session, request, keyspace, pops).run(databases.apply(session)));
         return new CommandSpec(name, -1, Set.of(Flag.WRITE), KeyPositions.NONE, new Handler.TwoWays(alone, nested));
     }
 
-    private static CompletionStage<Void> prepare(Keyspace keyspace) {
-        if (keyspace.uncommittedKeys() == null) {
-            return KeyspaceCommands.beforeListing(keyspace);
-        }
-        keyspace.requireTimeToList();
-        return CompletableFuture.completedFuture(null);
-    }
-
-    /**
-     * A program stays one commit if it flushes only a few keys of its own database. Pages would wait for its changes,
-     * and the deletes in other databases cannot be undone with it.
-     */
+    /** A program commits before it deletes keys of other databases, because those deletes cannot be undone with it. */
     private CompletionStage<FewKeys> commitIfNeeded(List<Integer> databases, FewKeys few) {
         for (int database : databases) {
             List<Key> keys = few.byDatabase().get(storedNumber(database));
-            if (outer != null && (keys == null || (database != outer.database() && !keys.isEmpty()))) {
+            if (outer != null && database != outer.database() && (keys == null || !keys.isEmpty())) {
                 return outer.commitSoFar().thenApply(_ -> few);
             }
         }
@@ -200,7 +189,7 @@ final class Flush {
      * half flushed.
      */
     private CompletionStage<?> emptyByPages(int database) {
-        KeyListing listing = KeyListing.all(session, database);
+        KeyListing listing = KeyListing.all(session, database, outer);
         KeyPage[] listed = {new KeyPage(List.of(), 0, KeyPlace.START)};
         return Requester.repeat(() -> {
             KeyPage page = listed[0];

@@ -1,5 +1,6 @@
 package io.dotkv.redis.keys;
 
+import com.google.common.collect.ImmutableSet;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Executed;
@@ -15,6 +16,7 @@ import io.dotkv.redis.cluster.SlotSet;
 import io.dotkv.redis.database.Database;
 import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.database.KeyNames;
+import io.dotkv.redis.database.Keyspace;
 import io.dotkv.redis.database.Requester;
 import io.dotkv.redis.session.Session;
 import io.dotkv.replication.api.KeyList;
@@ -31,6 +33,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -51,8 +55,14 @@ import org.jspecify.annotations.Nullable;
  * same hash tag, or one key without a tag.
  *
  * @param slots the keys of other slots are listed like those that Redis commands cannot see
+ * @param program the script or transaction that lists, and that sees its own changes; null outside of programs
  */
-record KeyListing(Session session, int database, Bytes prefix, SlotSet slots) {
+record KeyListing(
+        Session session,
+        int database,
+        Bytes prefix,
+        SlotSet slots,
+        @Nullable Keyspace program) {
 
     static final int MAX_PAGE_KEYS = 1_000;
 
@@ -94,16 +104,16 @@ record KeyListing(Session session, int database, Bytes prefix, SlotSet slots) {
         DELETE
     }
 
-    static KeyListing all(Session session, int database) {
-        return new KeyListing(session, database, Bytes.EMPTY, session.share().covered());
+    static KeyListing all(Session session, int database, @Nullable Keyspace program) {
+        return new KeyListing(session, database, Bytes.EMPTY, session.share().covered(), program);
     }
 
     KeyListing withSlots(SlotSet others) {
-        return new KeyListing(session, database, prefix, others);
+        return new KeyListing(session, database, prefix, others, program);
     }
 
     /** Lists the keys that begin with the literal prefix of a pattern. They include all keys that match the pattern. */
-    static KeyListing around(Session session, Bytes pattern) {
+    static KeyListing around(Session session, Bytes pattern, @Nullable Keyspace program) {
         CommandException.unless(pattern.length() <= MAX_PATTERN_BYTES, "ERR a pattern of keys has at most 1024 bytes");
         byte[] glob = pattern.array();
         ByteBuffer literal = ByteBuffer.allocate(glob.length);
@@ -114,7 +124,8 @@ record KeyListing(Session session, int database, Bytes prefix, SlotSet slots) {
                 session,
                 session.database(),
                 Bytes.wrap(Arrays.copyOf(literal.array(), literal.position())),
-                session.share().covered());
+                session.share().covered(),
+                program);
     }
 
     /** Passes all pages to the reader, one after the other. */
@@ -123,10 +134,9 @@ record KeyListing(Session session, int database, Bytes prefix, SlotSet slots) {
     }
 
     /** The first page names its keys, so that a small database takes one round trip even if its replicas differ. */
-    CompletionStage<Long> count(Runnable eachPage) {
+    CompletionStage<Long> count() {
         AtomicLong keys = new AtomicLong();
         return readWhile(true, page -> {
-                    eachPage.run();
                     keys.addAndGet(page.counted() + page.names().size());
                     return CompletableFuture.completedFuture(true);
                 })
@@ -171,6 +181,9 @@ record KeyListing(Session session, int database, Bytes prefix, SlotSet slots) {
         return Requester.repeat(() -> {
                     CommandException.unless(!session.isClosed(), "ERR the client has gone");
                     session.databases().requireOpen(session.caller(), database);
+                    if (program != null) {
+                        program.requireTimeToList();
+                    }
                     return (session.caller().isStrict(database) ? reading.strict() : reading.ordinary())
                             .thenApply(_ -> reading.keys.isEmpty() && reading.counted == 0 && !reading.isLast);
                 })
@@ -184,15 +197,25 @@ record KeyListing(Session session, int database, Bytes prefix, SlotSet slots) {
                         reading.isLast ? null : reading.at));
     }
 
+    /** The names of this listing that its program has changed without a commit. */
+    private ImmutableSet<Bytes> uncommitted() {
+        List<Key> changed = program == null || program.database() != database ? null : program.uncommittedKeys();
+        return changed == null
+                ? ImmutableSet.of()
+                : changed.stream()
+                        .map(DatabaseKeys::nameOf)
+                        .filter(name -> name.startsWith(prefix) && KeyNames.isValid(name))
+                        .collect(ImmutableSet.toImmutableSet());
+    }
+
     private ListedKey hiddenIfForeign(ListedKey listed) {
         return slots.hasKey(listed.key()) ? listed : new ListedKey(listed.key(), Set.of());
     }
 
     /** The first page. A listing of some slots goes on until a page has one of their keys, or is the last. */
-    CompletionStage<KeyPage> firstWithNames(Runnable eachPage) {
+    CompletionStage<KeyPage> firstWithNames() {
         KeyPage[] last = {new KeyPage(List.of(), 0, null)};
         return readWhile(false, page -> {
-                    eachPage.run();
                     last[0] = page;
                     return CompletableFuture.completedFuture(
                             !slots.isAll() && page.names().isEmpty());
@@ -224,6 +247,7 @@ record KeyListing(Session session, int database, Bytes prefix, SlotSet slots) {
         }
 
         CompletionStage<Void> ordinary() {
+            ImmutableSet<Bytes> uncommitted = listing.uncommitted();
             Operation.Scan scan = new Operation.Scan(
                     DatabaseKeys.stored(listing.database, listing.prefix),
                     Optional.empty(),
@@ -234,11 +258,44 @@ record KeyListing(Session session, int database, Bytes prefix, SlotSet slots) {
                     session.databases().deadlineNanos(),
                     ScanRange.ALL,
                     true,
-                    new KeyQuery(at, listing.slots.isAll() ? null : listing.slots::has, use == PageUse.COUNT));
+                    new KeyQuery(
+                            at,
+                            listing.slots.isAll() ? null : listing.slots::has,
+                            use == PageUse.COUNT,
+                            uncommitted.stream()
+                                    .map(name -> DatabaseKeys.stored(listing.database, new Key(name)))
+                                    .toList()));
             return session.execute(scan)
                     .thenApply(Errors::orThrow)
                     .thenCompose(page -> withoutExpired(page.listed()))
+                    .thenCompose(page -> asProgramSees(page, uncommitted))
                     .thenAccept(this::take);
+        }
+
+        /** Asks the program for the types of the keys that it has changed. A delete needs no answer. */
+        private CompletionStage<KeyList> asProgramSees(KeyList page, Set<Bytes> uncommitted) {
+            if (listing.program == null || uncommitted.isEmpty() || use == PageUse.DELETE) {
+                return CompletableFuture.completedFuture(page);
+            }
+            List<Bytes> asked = page.keys().stream()
+                    .map(ListedKey::key)
+                    .filter(uncommitted::contains)
+                    .toList();
+            return listing.program
+                    .require(EachKeyCommands.each(Verbs.TYPE, asked))
+                    .thenApply(types -> {
+                        Iterator<Reply> rest = types.iterator();
+                        List<ListedKey> seen = new ArrayList<>();
+                        for (ListedKey each : page.keys()) {
+                            if (!uncommitted.contains(each.key())) {
+                                seen.add(each);
+                            } else if (rest.next() instanceof Reply.Status(String type)
+                                    && !kindsNamed(type).isEmpty()) {
+                                seen.add(new ListedKey(each.key(), kindsNamed(type)));
+                            }
+                        }
+                        return new KeyList(seen, page.counted(), page.next());
+                    });
         }
 
         /** Asks the homes about the keys that may have expired. A delete needs no answer. */
@@ -308,6 +365,13 @@ record KeyListing(Session session, int database, Bytes prefix, SlotSet slots) {
                 endAtLastKey();
             });
         }
+    }
+
+    /** The kinds for which {@code TYPE} gives this name. */
+    static Set<Kind> kindsNamed(String type) {
+        Set<Kind> kinds = EnumSet.allOf(Kind.class);
+        kinds.removeIf(kind -> !kind.typeName().equals(type));
+        return kinds;
     }
 
     private static Set<Kind> kindsOf(Bytes key, Group.Entry entry) {

@@ -5,6 +5,7 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.redis.database.KeyNames;
+import io.dotkv.redis.database.Keyspace;
 import io.dotkv.redis.keys.KeyListing.KeyPage;
 import io.dotkv.redis.session.Session;
 import io.dotkv.replication.api.KeyPlace;
@@ -31,21 +32,21 @@ final class KeyPicker {
 
     private record ExampleKeys(List<Bytes> names, boolean isByPartition, long readNanos) {}
 
-    CompletionStage<Reply> pick(Session session, Runnable eachPage) {
-        KeyListing all = KeyListing.all(session, session.database());
+    CompletionStage<Reply> pick(Session session, @Nullable Keyspace program) {
+        KeyListing all = KeyListing.all(session, session.database(), program);
         long nowNanos = session.databases().clock().monotonicNanos();
         ExampleKeys known = examples.get(all.database());
         if (known == null || nowNanos - known.readNanos > REUSE_NANOS) {
-            return fromStart(all, eachPage, nowNanos);
+            return fromStart(all, nowNanos);
         }
         return near(all, known)
                 .thenCompose(page -> page.isLast() || page.names().isEmpty()
-                        ? fromStart(all, eachPage, nowNanos)
+                        ? fromStart(all, nowNanos)
                         : CompletableFuture.completedFuture(Reply.of(oneOf(page.names(), all))));
     }
 
-    private CompletionStage<Reply> fromStart(KeyListing all, Runnable eachPage, long nowNanos) {
-        return all.firstWithNames(eachPage).thenCompose(first -> {
+    private CompletionStage<Reply> fromStart(KeyListing all, long nowNanos) {
+        return all.firstWithNames().thenCompose(first -> {
             List<Bytes> names = first.names();
             KeyPlace next = first.next();
             if (next == null || names.isEmpty()) {

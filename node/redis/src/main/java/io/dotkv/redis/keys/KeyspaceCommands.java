@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The commands on all keys of a database. Each command lists the keys, so its time grows with their number and it is
@@ -27,10 +28,9 @@ import java.util.concurrent.atomic.AtomicLong;
 final class KeyspaceCommands {
 
     @FunctionalInterface
-    private interface Lister {
-
-        /** @param eachPage is called for each page, and throws to end the command */
-        CompletionStage<Reply> run(Session session, Request request, Runnable eachPage);
+    interface Lister {
+        /** @param program null outside of scripts and transactions */
+        CompletionStage<Reply> run(Session session, Request request, @Nullable Keyspace program);
     }
 
     private KeyspaceCommands() {}
@@ -38,21 +38,14 @@ final class KeyspaceCommands {
     static void addTo(CommandTable table) {
         KeyPicker picker = new KeyPicker();
         table.add(listing("keys", 2, KeyspaceCommands::keys));
-        table.add(listing("dbsize", 1, (session, _, eachPage) -> size(session, eachPage)));
-        table.add(listing("randomkey", 1, (session, _, eachPage) -> picker.pick(session, eachPage)));
+        table.add(listing("dbsize", 1, (session, _, program) -> size(session, program)));
+        table.add(listing("randomkey", 1, (session, _, program) -> picker.pick(session, program)));
     }
 
-    static CommandSpec reading(String name, int arity, Handler.Local handler) {
-        Handler.OnKeys nested = (session, request, keyspace) ->
-                beforeListing(keyspace).thenCompose(_ -> afterPops(handler).run(session, request));
-        return new CommandSpec(
-                name, arity, Set.of(Flag.READONLY), KeyPositions.NONE, new Handler.TwoWays(afterPops(handler), nested));
-    }
-
-    private static CommandSpec listing(String name, int arity, Lister lister) {
-        Handler.Local alone = afterPops((session, request) -> lister.run(session, request, () -> {}));
+    static CommandSpec listing(String name, int arity, Lister lister) {
+        Handler.Local alone = afterPops((session, request) -> lister.run(session, request, null));
         Handler.OnKeys nested = (session, request, keyspace) -> beforeListing(keyspace)
-                .thenCompose(_ -> afterPops((_, _) -> lister.run(session, request, keyspace::requireTimeToList))
+                .thenCompose(_ -> afterPops((_, _) -> lister.run(session, request, keyspace))
                         .run(session, request));
         return new CommandSpec(
                 name, arity, Set.of(Flag.READONLY), KeyPositions.NONE, new Handler.TwoWays(alone, nested));
@@ -72,24 +65,24 @@ final class KeyspaceCommands {
     }
 
     /**
-     * Prepares a program to list keys: commits its changes so far, so that the listing sees them. A program in the
-     * database of the strict keys, the only kind that is {@linkplain Keyspace#isTentative tentative}, is refused. It
-     * may use only one key, or the keys with one hash tag such as <code>{bank}</code>, and a listing concerns all keys.
+     * Prepares a program to list keys. One that cannot name its uncommitted keys commits, so that the listing sees its
+     * changes. A program in the database of the strict keys, the only kind that is {@linkplain Keyspace#isTentative
+     * tentative}, is refused. It may use only one key, or the keys with one hash tag such as <code>{bank}</code>, and a
+     * listing concerns all keys.
      */
     static CompletionStage<Void> beforeListing(Keyspace keyspace) {
         Errors.orThrow(keyspace.isTentative() ? Errors.CROSSSLOT : Reply.OK);
         keyspace.requireTimeToList();
-        return keyspace.commitSoFar();
+        return keyspace.uncommittedKeys() == null ? keyspace.commitSoFar() : CompletableFuture.completedFuture(null);
     }
 
-    private static CompletionStage<Reply> keys(Session session, Request request, Runnable eachPage) {
+    private static CompletionStage<Reply> keys(Session session, Request request, @Nullable Keyspace program) {
         Bytes pattern = request.words().get(1);
         List<Reply> found = new ArrayList<>();
         AtomicLong foundBytes = new AtomicLong();
         ReplyRoom room = new ReplyRoom(session.databases());
-        return KeyListing.around(session, pattern)
+        return KeyListing.around(session, pattern, program)
                 .forEach(page -> {
-                    eachPage.run();
                     for (Bytes key : page.matching(each -> Glob.matches(pattern, each.key()))) {
                         found.add(Reply.of(key));
                         foundBytes.addAndGet(Reply.weightBytes(found.getLast()));
@@ -101,9 +94,9 @@ final class KeyspaceCommands {
                 .thenApply(_ -> Reply.array(found));
     }
 
-    private static CompletionStage<Reply> size(Session session, Runnable eachPage) {
-        return KeyListing.all(session, session.database())
-                .count(eachPage)
+    private static CompletionStage<Reply> size(Session session, @Nullable Keyspace program) {
+        return KeyListing.all(session, session.database(), program)
+                .count()
                 .thenApply(keys -> Reply.of(keys.longValue()));
     }
 }

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ProgramReceiptsTest {
 
     private static final String SCRIPT = "EVAL incr,get 1 {q}n";
+    private static final String LONG_PUSH = "RPUSH q" + " x".repeat(30_000);
     private static final Duration MOMENT = Duration.ofMillis(50);
 
     private final SimulatedRedis redis = new SimulatedRedis();
@@ -110,14 +111,22 @@ class ProgramReceiptsTest {
     }
 
     @Test
-    void aProgramWithSeveralCommitsRunsAgainUntilItsTicketIsWaived() {
-        assertThat(execLosing(FromHome.Waive.class, "INCR n", "DBSIZE", "INCR n"))
+    void aProgramThatListsKeysGetsItsReply() {
+        assertThat(execLosing(FromHome.Ended.class, "INCR n", "DBSIZE", "INCR n"))
                 .isEqualTo("[1, 1, 2]");
+
+        client.expect("GET n > 2");
+    }
+
+    @Test
+    void aProgramWithSeveralCommitsRunsAgainUntilItsTicketIsWaived() {
+        assertThat(execLosing(FromHome.Waive.class, "INCR n", LONG_PUSH, "INCR n"))
+                .isEqualTo("[1, 30000, 2]");
     }
 
     @Test
     void aProgramWithSeveralCommitsIsUnknownAfterwards() {
-        assertThat(execLosing(FromHome.Ended.class, "INCR n", "DBSIZE", "INCR n"))
+        assertThat(execLosing(FromHome.Ended.class, "INCR n", LONG_PUSH, "INCR n"))
                 .startsWith("-UNKNOWN");
 
         client.expect("GET n > 2");

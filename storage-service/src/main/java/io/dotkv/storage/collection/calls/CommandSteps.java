@@ -1,7 +1,5 @@
 package io.dotkv.storage.collection.calls;
 
-import io.dotkv.storage.replica.PeerProgress;
-import io.dotkv.kernel.Feature;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Executed;
@@ -12,6 +10,7 @@ import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.storage.api.Execution;
@@ -28,6 +27,7 @@ import io.dotkv.storage.hold.Holders;
 import io.dotkv.storage.hold.Holds;
 import io.dotkv.storage.hold.Latches;
 import io.dotkv.storage.program.StagedProgram;
+import io.dotkv.storage.replica.PeerProgress;
 import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.store.ExpiryIndex;
 import io.dotkv.storage.replica.store.NotServedException;
