@@ -85,6 +85,7 @@ final class EditPlanner {
                 && state.row().leaves().stream()
                         .anyMatch(leaf -> leaf.role().isOwn()
                                 && !CancelLeaves.isCancel(leaf)
+                                && !Marks.isMark(leaf)
                                 && !leaf.isExpiredAt(state.nowMillis()));
     }
 

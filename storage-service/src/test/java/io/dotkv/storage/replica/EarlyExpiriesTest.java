@@ -144,6 +144,21 @@ class EarlyExpiriesTest {
     }
 
     @Test
+    void anIncrementBesideAnEndMarkStillEndsWithItsKey() {
+        run(home, "incr; pexpire 500");
+        replicas.runUnheard(next, CommandedReplicas.commandOf("pexpire 700"), new CommandId(0, 1));
+        replicas.wallMillis += 5_000;
+        run(home, "get; incr");
+        replicas.runUnheard(home, CommandedReplicas.commandOf("pexpire 4000"), new CommandId(0, 2));
+        replicas.wallMillis -= 5_000;
+        run(next, "incr");
+
+        replicas.pullAll();
+
+        assertThat(replicas.agreed("pttl")).containsExactly("9000");
+    }
+
+    @Test
     void aBusyHashHasOneEndMarkUntilItsFieldsAreSwept() {
         run(home, "hset z 1; hsetex px 100 fields 1 a 1; hsetex px 200 fields 1 b 1; hsetex px 300 fields 1 c 1");
         replicas.aheadMillis = 5_000;
