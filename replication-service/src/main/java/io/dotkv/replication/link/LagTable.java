@@ -86,6 +86,11 @@ final class LagTable {
         marks.replaceAll((_, markNanos) -> markNanos - nanos);
     }
 
+    /** Any time may have passed that the own clock has not counted. */
+    void forget() {
+        marks.clear();
+    }
+
     OptionalLong markOf(String from, String to) {
         Long mark = marks.get(new Pair(from, to));
         return mark == null ? OptionalLong.empty() : OptionalLong.of(mark);

@@ -15,6 +15,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The shell of the {@link LagTable}: makes the heartbeat of this node, and audits when reports do not tell enough.
@@ -25,6 +26,8 @@ final class LagWatch {
 
     /** The first member of a region audits. The others do so only if its mark is this old, and at this interval. */
     private static final long STAND_IN_NANOS = 5_000_000_000L;
+
+    private static final long SET_BACK_MILLIS = 1_000;
 
     private final LinkPeers peers;
     private final Heartbeats heartbeats;
@@ -38,6 +41,11 @@ final class LagWatch {
     private OptionalLong strangerNanos = OptionalLong.empty();
 
     private long skippedNanos;
+
+    /** Wall time less elapsed time. Only a wall clock that is set back changes it. */
+    private long offsetMillis = Long.MIN_VALUE;
+
+    private int setBacks;
 
     /** @param sinceNanos since then, the region has a replica for each write of this process */
     private record Destination(long sinceNanos, ClockAudit audit) {}
@@ -108,14 +116,28 @@ final class LagWatch {
 
     private Destination track(String region) {
         long skippedBefore = skippedNanos;
+        int setBacksBefore = setBacks;
         return new Destination(
-                nowNanos(), new ClockAudit(region, ports, mark -> audited(region, mark, skippedBefore), peers::lacks));
+                nowNanos(),
+                new ClockAudit(
+                        region, ports, mark -> audited(region, mark, skippedBefore, setBacksBefore), peers::lacks));
     }
 
-    /** An age that spans a sleep of the machine is too low, so this node keeps track anew, as after a start. */
+    /**
+     * An age that spans a sleep of the machine is too low, so this node keeps track anew, as after a start. A wall
+     * clock that is set back can hide a sleep of any length.
+     */
     private void noticeSleep() {
+        long offsetBefore = offsetMillis;
+        offsetMillis = ports.clock().wallMillis()
+                - TimeUnit.NANOSECONDS.toMillis(ports.clock().elapsedNanos());
+        boolean isSetBack = offsetMillis + SET_BACK_MILLIS < offsetBefore;
+        if (isSetBack) {
+            setBacks++;
+            table.forget();
+        }
         long sleptNanos = ports.clock().skippedNanos() - skippedNanos;
-        if (sleptNanos > 0) {
+        if (sleptNanos > 0 || isSetBack) {
             skippedNanos += sleptNanos;
             table.age(sleptNanos);
             heartbeats.beginAnew();
@@ -123,7 +145,10 @@ final class LagWatch {
         }
     }
 
-    private synchronized void audited(String region, long sampledNanos, long skippedBefore) {
+    private synchronized void audited(String region, long sampledNanos, long skippedBefore, int setBacksBefore) {
+        if (setBacks != setBacksBefore) {
+            return;
+        }
         long markNanos = sampledNanos - (skippedNanos - skippedBefore);
         table.confirm(peers.map().region(), region, markNanos);
         sender.confirmedUpTo(region, markNanos);

@@ -14,6 +14,8 @@ import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the nodes report of the lag from eu to us. */
 @Tag("simulation")
@@ -43,8 +45,9 @@ class RegionLagTest {
         }
     }
 
-    @Test
-    void aMachineThatSleepsHidesNoLag() {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 60_000})
+    void aMachineThatSleepsHidesNoLag(int setBackMillis) {
         try (SimulatedCluster c = SimulatedCluster.ofRegions("eu=3,us=3")) {
             assertIdle(c);
             c.region("us").cutOff();
@@ -52,6 +55,7 @@ class RegionLagTest {
             long writtenNanos = c.nowNanos();
             c.node("eu1").sleep(4 * SECOND);
             c.node("us1").sleep(4 * SECOND);
+            List.of("eu1", "us1").forEach(name -> c.node(name).machine().clock().jump(-setBackMillis));
             c.pass(4 * SECOND);
             assertNeverTooLow(c, writtenNanos, 4 * SECOND);
 
