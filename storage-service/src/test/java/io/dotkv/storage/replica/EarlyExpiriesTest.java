@@ -148,6 +148,7 @@ class EarlyExpiriesTest {
         run(home, "incr; pexpire 500");
         replicas.runUnheard(next, CommandedReplicas.commandOf("pexpire 700"), new CommandId(0, 1));
         replicas.wallMillis += 5_000;
+        replicas.aheadMillis = 5_000;
         run(home, "get; incr");
         replicas.runUnheard(home, CommandedReplicas.commandOf("pexpire 4000"), new CommandId(0, 2));
         replicas.wallMillis -= 5_000;
