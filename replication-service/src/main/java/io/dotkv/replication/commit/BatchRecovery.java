@@ -18,6 +18,7 @@ import io.dotkv.storage.api.HomeEpoch;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Term;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -59,6 +60,9 @@ final class BatchRecovery {
     /** If the other replicas are silent for so long, the own storage is asked all the same. */
     private static final long SUPPORT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    /** With further partitions, all replicas that respond get so long to promise, since one may be their home. */
+    private static final long OTHER_HOME_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
     private static final CompletionStage<Boolean> FAILED = CompletableFuture.completedFuture(false);
 
     private final RecoveryCalls calls;
@@ -67,24 +71,26 @@ final class BatchRecovery {
     private final SortedMap<PartitionId, HomeEpoch> opening = new TreeMap<>();
     private final NavigableMap<PartitionId, Electorate> electorates = new TreeMap<>();
     private final LongUnaryOperator counterAbove;
-    private final Predicate<BatchId> isWanted;
+    private final Predicate<BatchHeader> isWanted;
     private final FenceWatch fences;
     private SortedMap<Integer, BatchCall.Prepared> promises = new TreeMap<>();
     private Term term = Term.NONE;
     private int beginnings;
+    private boolean isExtended;
 
     /**
      * @param epoch that in which this node is the home of the partitions; none if it only decides their batches
      * @param counterAbove gives a counter that this process has not used
-     * @param isWanted tells the batches that this node has just proposed
+     * @param isFresh tells the batches that this node has just proposed
      */
     BatchRecovery(
             RecoveryCalls calls,
             Set<PartitionId> partitions,
             HomeEpoch epoch,
             LongUnaryOperator counterAbove,
-            Predicate<BatchId> isWanted) {
-        this.isWanted = isWanted;
+            Predicate<BatchId> isFresh) {
+        // The further partitions of a batch can have a home that is at work, whose batches are on their way.
+        this.isWanted = batch -> isFresh.test(batch.id()) || Collections.disjoint(batch.partitions(), partitions);
         this.calls = calls;
         this.topology = calls.electorates().topology();
         ReplicaClient first = topology.all().getFirst();
@@ -119,10 +125,11 @@ final class BatchRecovery {
         term = new Term(counterAbove.applyAsLong(highest().counter()), own);
         BatchCall.Prepare call =
                 new BatchCall.Prepare(topology.placement(), term, partitions(), opening, calls.deadlineNanos());
+        long untilNanos = calls.clock().monotonicNanos() + (isExtended ? OTHER_HOME_NANOS : 0);
         return calls.ask(
                         members(),
                         opening.isEmpty() || beginnings > 1 ? member -> calls.call(member, call) : othersFirst(call),
-                        this::suffice)
+                        some -> suffice(some) && calls.clock().monotonicNanos() - untilNanos >= 0)
                 .thenCompose(this::prepared);
     }
 
@@ -179,6 +186,7 @@ final class BatchRecovery {
         }
         RecoveryPlan plan = RecoveryPlan.of(electorates, answers, isWanted);
         include(plan.further());
+        isExtended |= !plan.further().isEmpty();
         if (areDoubted(answers, BatchCall.Prepared::fence)
                 || !term.isAfter(highest())
                 || !plan.further().isEmpty()) {

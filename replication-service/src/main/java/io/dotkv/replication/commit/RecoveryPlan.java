@@ -54,7 +54,7 @@ public record RecoveryPlan(SortedSet<PartitionId> further, List<BatchId> kept, L
     public static RecoveryPlan of(
             SortedMap<PartitionId, Electorate> electorates,
             SortedMap<Integer, BatchCall.Prepared> promises,
-            Predicate<BatchId> isWanted) {
+            Predicate<BatchHeader> isWanted) {
         SequencedMap<BatchId, SortedMap<Integer, BatchCall.HeldHeader>> batches = new LinkedHashMap<>();
         promises.forEach((member, promise) -> promise.held()
                 .forEach(held -> batches.computeIfAbsent(held.header().id(), _ -> new TreeMap<>())
@@ -63,7 +63,7 @@ public record RecoveryPlan(SortedSet<PartitionId> further, List<BatchId> kept, L
         for (SortedMap<Integer, BatchCall.HeldHeader> holders : batches.sequencedValues()) {
             BatchHeader batch = holders.firstEntry().getValue().header();
             boolean isTentative = holders.values().stream().anyMatch(BatchCall.HeldHeader::isTentative);
-            boolean isSpared = isTentative && isWanted.test(batch.id());
+            boolean isSpared = isTentative && isWanted.test(batch);
             if (batch.partitions().stream()
                     .map(partition -> electorates.get(partition))
                     .allMatch(each -> each == null
