@@ -60,6 +60,9 @@ public final class PendingPops {
      */
     private static final int QUIET_PAUSES = 60;
 
+    /** The same for one node of each region. A node that counts as gone can pop, and its end then changes no view. */
+    private static final int PAUSES_OF_FIRST_NODE = 10;
+
     private final InternalRows rows;
     private final Databases databases;
     private final Members members;
@@ -189,11 +192,26 @@ public final class PendingPops {
         }
         if (!present.isEmpty()
                 && arePossible()
-                && (dueSweeps.getAndUpdate(due -> Math.max(0, due - 1)) > 0 || ++pauses % QUIET_PAUSES == 0)) {
+                && (dueSweeps.getAndUpdate(due -> Math.max(0, due - 1)) > 0 || isQuietSweepDue())) {
             var _ = new Sweep().run().whenComplete((_, _) -> start());
         } else {
             scheduler.scheduleTick(this::sweepIfDue, PAUSE_NANOS);
         }
+    }
+
+    private boolean isQuietSweepDue() {
+        return ++pauses % QUIET_PAUSES == 0
+                || (pauses % PAUSES_OF_FIRST_NODE == 0
+                        && members.view().get().filter(this::isFirstOfRegion).isPresent());
+    }
+
+    private boolean isFirstOfRegion(ClusterView view) {
+        return view.agreement()
+                .flatMap(agreed -> agreed.nodes().stream()
+                        .filter(each -> present.contains(hashOf(each))
+                                && agreed.regionOf(each).equals(agreed.regionOf(view.self())))
+                        .findFirst())
+                .equals(Optional.of(view.self()));
     }
 
     /** The members that may still end their pops. Those of other regions always may: they go on during a cut. */

@@ -99,6 +99,18 @@ class DeliveryTest {
         }
 
         @Test
+        void aPopOfANodeThatCountsAsGoneAlreadyIsUndoneAsSoon() {
+            letTheNodeDie();
+            other.call("RPUSH q a");
+            stallIn("BLPOP q 0");
+            other.expect("EXISTS q > 0");
+
+            redis.pass(Duration.ofSeconds(15));
+
+            other.expect("LRANGE q 0 -1 > [a]");
+        }
+
+        @Test
         void aNodeThatSeemsDeadForMomentsKeepsItsPops() {
             other.call("RPUSH q a");
             stallIn("BLPOP q 0");
