@@ -178,7 +178,8 @@ public final class LocalStorage implements Storage {
         this.rowReads = new RowReads(readers, quarantine, programs.holders(), closed::get);
         this.snapshotReads = new SnapshotReads(engine, readers, environment, quarantine, opener.released());
         this.paxos = new PaxosCalls(this::read, quarantine, opener.released()::contains);
-        this.room = new RoomCheck(engine);
+        this.room = new RoomCheck(
+                engine, () -> shards.stream().mapToLong(Shard::queuedBytes).sum());
         this.caches =
                 new Caches(engine, environment.clock(), settings.replicas().summaryBytes());
         this.commands = new CommandCalls(ofBatches, batches.home(), room::isLeft, caches);

@@ -27,6 +27,7 @@ import io.dotkv.storage.replica.store.DamagedRowException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,6 +47,12 @@ final class RoomCheck {
 
     /** A removal can add this much to its row, such as the receipt of a strict delete. */
     private static final long RECORD_BYTES = 256;
+
+    /** The reserve of a disk takes so many bytes of queued writes. */
+    private static final long RESERVED_QUEUE_BYTES = 4 << 20;
+
+    /** With so much to spare on the disk, the queues are not worth a look. */
+    private static final long AMPLE_BYTES = 1 << 30;
 
     private enum Level {
         ROOM,
@@ -71,18 +78,17 @@ final class RoomCheck {
     }
 
     private final Engine engine;
+    private final LongSupplier queuedBytes;
     private volatile @Nullable String why;
 
-    private volatile boolean isDiskFull;
-
-    RoomCheck(Engine engine) {
+    RoomCheck(Engine engine, LongSupplier queuedBytes) {
+        this.queuedBytes = queuedBytes;
         this.engine = engine;
     }
 
     /** Asks the engine, which may make room on that occasion. Called several times a second, by one thread. */
     void look() {
         String now = engine.whyFull();
-        isDiskFull = now != null && engine.isDiskFull();
         if (now != null && why == null) {
             LOG.warn("The storage is full and refuses writes that add data: {}.", now);
         } else if (now == null && why != null) {
@@ -93,6 +99,7 @@ final class RoomCheck {
 
     private Level level() {
         Room room = engine.room();
+        boolean isDiskFull = engine.isDiskFull() || queuesFillDisk();
         long above = room.usedBytes() - room.capacityBytes();
         if (above < 0) {
             return isDiskFull ? Level.NO_DISK : Level.ROOM;
@@ -102,6 +109,12 @@ final class RoomCheck {
             return Level.EXHAUSTED;
         }
         return isDiskFull ? Level.NO_DISK : above >= step ? Level.OVERFULL : Level.FULL;
+    }
+
+    /** The writes that were let in can be more than the whole reserve of a small disk. */
+    private boolean queuesFillDisk() {
+        long spareBytes = engine.spareDiskBytes();
+        return spareBytes < AMPLE_BYTES && queuedBytes.getAsLong() > spareBytes + RESERVED_QUEUE_BYTES;
     }
 
     /** Whether clients may add data. */
@@ -279,7 +292,7 @@ final class RoomCheck {
 
     private Refusal refusal(StorageState state) {
         String reason = why;
-        if (reason == null) {
+        if (reason == null && (engine.room().isFull() || engine.isDiskFull())) {
             reason = engine.whyFull();
         }
         return state.refuseHere(Refusal.Reason.OVERLOADED, reason == null ? Room.FULL : Room.FULL + ": " + reason)

@@ -20,6 +20,7 @@ final class Backlog {
 
     private final TaskQueue queue;
     private final Deque<Task> taken = new ArrayDeque<>(BATCH_TASKS);
+    private volatile long takenBytes;
 
     Backlog(TaskQueue queue) {
         this.queue = queue;
@@ -28,9 +29,21 @@ final class Backlog {
     /** The tasks for the next batch. The caller removes those that it begins. */
     Deque<Task> next() {
         if (taken.isEmpty()) {
-            queue.drainTo(taken, BATCH_TASKS);
+            takenBytes = queue.drainTo(taken, BATCH_TASKS);
         }
         return taken;
+    }
+
+    /** The caller has begun all tasks that fit into its batch. */
+    void begun() {
+        if (taken.isEmpty()) {
+            takenBytes = 0;
+        }
+    }
+
+    /** With the queue. Tasks that were taken together count until the last has begun. Any thread. */
+    long sizeBytes() {
+        return takenBytes + queue.sizeBytes();
     }
 
     boolean isEmpty() {

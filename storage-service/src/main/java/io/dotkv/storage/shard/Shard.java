@@ -292,6 +292,11 @@ public final class Shard {
         return queue.size();
     }
 
+    /** About how many bytes the tasks have that wait. Any thread. */
+    public long queuedBytes() {
+        return backlog.sizeBytes();
+    }
+
     /** Takes what waits and computes it; whether something was staged, which is then to be committed. */
     public boolean compute() {
         JointRounds.Part now = part;
@@ -388,6 +393,7 @@ public final class Shard {
                 stage(task);
                 staysOpen &= task.leavesBatchOpen();
             }
+            backlog.begun();
             closeRound();
         } catch (RuntimeException | Error e) {
             fail(e);

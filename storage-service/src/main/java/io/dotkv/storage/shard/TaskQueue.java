@@ -35,8 +35,8 @@ final class TaskQueue {
         return tasks.add(task);
     }
 
-    /** Moves the oldest tasks to a collection, up to so many. */
-    void drainTo(Collection<Task> taken, int most) {
+    /** Moves the oldest tasks to a collection, up to so many, and returns their size. */
+    long drainTo(Collection<Task> taken, int most) {
         int moved = 0;
         long movedBytes = 0;
         for (Task task; moved < most && (task = tasks.poll()) != null; moved++) {
@@ -45,6 +45,11 @@ final class TaskQueue {
         }
         count.addAndGet(-moved);
         bytes.addAndGet(-movedBytes);
+        return movedBytes;
+    }
+
+    long sizeBytes() {
+        return bytes.get();
     }
 
     boolean isEmpty() {

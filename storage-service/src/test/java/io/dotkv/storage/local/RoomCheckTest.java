@@ -253,6 +253,19 @@ class RoomCheckTest {
     }
 
     @Test
+    void queuedWritesCountAgainstTheDisk() {
+        Engine nearlyFull = new ForwardingEngine(engine) {
+            @Override
+            public long spareDiskBytes() {
+                return 20 << 20;
+            }
+        };
+
+        assertThat(new RoomCheck(nearlyFull, () -> 20 << 20).isLeft()).isTrue();
+        assertThat(new RoomCheck(nearlyFull, () -> 30 << 20).isLeft()).isFalse();
+    }
+
+    @Test
     void anEngineWhoseDiskIsFullTakesNothingNewFromAnybody() {
         Delta stored = put("c", 10);
         done(apply(stored));

@@ -172,6 +172,11 @@ public final class LogEngine implements Engine {
     }
 
     @Override
+    public long spareDiskBytes() {
+        return Math.max(0, freeBytes() - merger.neededFreeBytes());
+    }
+
+    @Override
     public long diskBytes() {
         return segments.present().all.stream()
                 .mapToLong(segment -> segment.bytes + segment.hintBytes)

@@ -1,6 +1,7 @@
 package io.dotkv.engine.log;
 
 import io.dotkv.engine.journal.EngineStack;
+import io.dotkv.engine.journal.Volume;
 import io.dotkv.engine.journal.cache.RowCache;
 import io.dotkv.engine.journal.cache.TimedReads;
 import io.dotkv.engine.journal.disk.SystemDisk;
@@ -73,6 +74,8 @@ public final class LogProvider implements EngineProvider {
     }
 
     private static Engine openOnce(EngineSettings settings, long indexBytes) {
+        Volume volume = Volume.of(settings.directory());
+        EngineSettings fitted = volume.fit(settings);
         SystemDisk disk = SystemDisk.lock(settings.directory());
         ThreadScheduler merging =
                 new ThreadScheduler("dotkv-merge", (_, failure) -> LOG.error("unexpected error in a merge", failure));
@@ -80,7 +83,7 @@ public final class LogProvider implements EngineProvider {
             Executor paced = step -> merging.schedule(step, PAUSE_NANOS);
             Engine log = LogEngine.open(
                     ports(disk, settings, indexBytes, paced),
-                    LogSettings.of(settings.maxOpenFiles()),
+                    LogSettings.of(settings.maxOpenFiles()).within(volume.bytes(), fitted.memtableBytes()),
                     merging::execute);
             return EngineStack.open(
                     RowCache.of(
@@ -88,7 +91,7 @@ public final class LogProvider implements EngineProvider {
                             rowCacheBytes(settings),
                             new SecureRandom().nextLong()),
                     disk,
-                    settings);
+                    fitted);
         } catch (RuntimeException e) {
             merging.close();
             disk.close();

@@ -23,6 +23,16 @@ public record LogSettings(long segmentBytes, int maxOpenFiles, int stepBytes, in
         return new LogSettings(16L << 20, Math.min(maxOpenFiles, 512), 512 << 10, 1 << 16, 256L << 20);
     }
 
+    /** With smaller segments and less reserve on a small volume. The reserve takes the memtables and their journal. */
+    LogSettings within(long volumeBytes, long memtableBytes) {
+        return new LogSettings(
+                Math.min(segmentBytes, Math.max(1 << 20, volumeBytes / 64)),
+                maxOpenFiles,
+                stepBytes,
+                runEntries,
+                Math.max(Math.min(reserveBytes, volumeBytes / 8), 3 * memtableBytes));
+    }
+
     /** The size at which a segment of a log of this size is sealed. */
     long segmentBytesIn(long logBytes) {
         return Math.max(segmentBytes, logBytes / Math.clamp(maxOpenFiles / 16, 2, 32));

@@ -5,15 +5,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactionOptions;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.Status;
 import org.rocksdb.TableProperties;
 
 /**
@@ -33,8 +32,11 @@ final class BlobFiles {
     private static final long FEW_BYTES = 4 << 20;
     private static final int BYTES_PER_GARBAGE_BYTE = 4;
 
-    /** Files differ in size, and checkpoints go on meanwhile. */
-    private static final int FREE_BYTES_PER_MOVED_BYTE = 4;
+    /** Java gets the figures of single blob files only as text. */
+    private static final Pattern DESCRIPTION =
+            Pattern.compile("blob_file_number: (\\d+) .*? total_blob_bytes: (\\d+) .*? garbage_blob_bytes: (\\d+)");
+
+    private record BlobFile(long number, long bytes, long garbageBytes) {}
 
     private final RocksDB db;
     private final Options options;
@@ -97,8 +99,7 @@ final class BlobFiles {
             db.compactFiles(alone, List.of(file.fileName()), file.level(), 0, null);
             return true;
         } catch (RocksDBException e) {
-            Status.Code code = RocksFailures.codeOf(e);
-            if (code != Status.Code.Aborted && code != Status.Code.InvalidArgument) {
+            if (!RocksFailures.isPostponed(e)) {
                 throw e;
             }
             mayHaveLeftovers.set(true);
@@ -107,31 +108,51 @@ final class BlobFiles {
     }
 
     /**
-     * Moves the live values out of the oldest blob files, if a fair share of all bytes is garbage. That takes a
-     * compaction of all table files, so a step moves as many bytes as they have, if there is room. RocksDB's own
-     * collection stays off otherwise: it would move old values in every compaction, with or without garbage.
+     * The number of the newest blob file whose live values are to be moved, with those of all older files; 0 for none.
+     * They are moved if garbage is a fair share of all bytes, or in the way. That takes a compaction of all table
+     * files, so it moves as many bytes as they have, if there is room.
      */
-    void collectGarbage(CompactRangeOptions ofAll, long stepBytes, long freeBytes) throws RocksDBException {
-        long blobBytes = bytesOf(db);
+    long lastToCollect(long stepBytes, DiskRoom room) throws RocksDBException {
         long tableBytes = db.getLongProperty("rocksdb.live-sst-files-size");
+        long allBytes = bytesOf(db) + tableBytes;
         long garbageBytes = db.getLongProperty("rocksdb.live-blob-file-garbage-size");
-        if (garbageBytes < Math.max(FEW_BYTES, (blobBytes + tableBytes) / BYTES_PER_GARBAGE_BYTE)) {
-            return;
+        if (garbageBytes < Math.max(FEW_BYTES, allBytes / BYTES_PER_GARBAGE_BYTE)
+                && !DeletedData.isInTheWay(garbageBytes, allBytes, room.spareBytes())) {
+            return 0;
         }
-        long roomBytes = freeBytes / FREE_BYTES_PER_MOVED_BYTE;
-        double share = Math.min(1, (double) Math.min(Math.max(stepBytes, tableBytes), roomBytes) / blobBytes);
-        if (share * db.getLongProperty("rocksdb.num-blob-files") < 1 || roomBytes < Math.min(tableBytes, stepBytes)) {
-            return;
+        // The table files need room at the same time.
+        long roomBytes = room.compactionBytes();
+        long leftBytes =
+                Math.min(Math.max(stepBytes, tableBytes), Math.max(roomBytes / 3, roomBytes / 3 * 2 - tableBytes));
+        long last = 0;
+        for (BlobFile file : oldestFirst()) {
+            leftBytes -= file.bytes - file.garbageBytes;
+            if (leftBytes < 0 || garbageBytes <= 0) {
+                break;
+            }
+            garbageBytes -= file.garbageBytes;
+            last = file.number;
         }
-        try {
-            collectInOldest(share);
-            db.compactRange(db.getDefaultColumnFamily(), null, null, ofAll);
-        } finally {
-            collectInOldest(0);
-        }
+        return last;
     }
 
-    private void collectInOldest(double shareOfFiles) throws RocksDBException {
+    private List<BlobFile> oldestFirst() throws RocksDBException {
+        return DESCRIPTION
+                .matcher(db.getProperty("rocksdb.sstables"))
+                .results()
+                .map(file -> new BlobFile(
+                        Long.parseLong(file.group(1)), Long.parseLong(file.group(2)), Long.parseLong(file.group(3))))
+                .toList();
+    }
+
+    /**
+     * Lets compactions move the values of the files up to this number. RocksDB takes a share of the files, so call this
+     * again when they have changed. End with 0, or every compaction moves old values, with or without garbage.
+     */
+    void collectThrough(long last) throws RocksDBException {
+        List<BlobFile> files = oldestFirst();
+        long count = files.stream().filter(file -> file.number <= last).count();
+        double shareOfFiles = count == 0 ? 0 : Math.min(1, (count + 0.5) / files.size());
         db.setOptions(MutableColumnFamilyOptions.builder()
                 .setEnableBlobGarbageCollection(shareOfFiles > 0)
                 .setBlobGarbageCollectionAgeCutoff(shareOfFiles)

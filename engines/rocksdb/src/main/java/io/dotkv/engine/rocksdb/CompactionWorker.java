@@ -1,6 +1,8 @@
 package io.dotkv.engine.rocksdb;
 
 import com.google.common.base.Ticker;
+import io.dotkv.engine.rocksdb.CompactionSteps.Progress;
+import io.dotkv.engine.rocksdb.CompactionSteps.Stepwise;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.PartitionId;
 import java.util.Arrays;
@@ -11,7 +13,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
@@ -28,11 +30,19 @@ import org.slf4j.LoggerFactory;
 /**
  * Compacts deleted data on a thread of its own: ranges on request, and everything when {@link DeletedData} says so.
  * RocksDB itself compacts only when later writes fill a level, which can take for ever. The thread also looks after
- * the {@link BlobFiles}.
+ * the {@link BlobFiles}. On a tight disk it works in {@link CompactionSteps}.
  */
 final class CompactionWorker {
     private static final Logger LOG = LoggerFactory.getLogger(CompactionWorker.class);
-    private static final long LOOK_SECONDS = 5;
+    private static final long LOOK_MILLIS = 500;
+
+    /** With ample room, only one of so many looks is taken. */
+    private static final int AMPLE_LOOKS = 10;
+
+    private static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** Work whose next step was busy so many times in a row is begun anew later. */
+    private static final int BUSY_TRIES = 300;
 
     /** Partitions are deleted in groups, and small ones share files: one compaction then frees the space of all. */
     private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(15);
@@ -53,7 +63,8 @@ final class CompactionWorker {
     private final DamageMark mark;
     private final BlobFiles blobs;
     private final Ticker ticker;
-    private final LongSupplier usableBytes;
+    private final DiskRoom room;
+    private final CompactionSteps steps;
     private final long stepBytes;
     private final Queue<KeyRange> ranges = new LinkedBlockingQueue<>(PartitionId.MAX_PARTITIONS);
     private final AtomicLong skipped = new AtomicLong();
@@ -68,25 +79,33 @@ final class CompactionWorker {
             Thread.ofPlatform().daemon().name("dotkv-compactor").factory());
     private volatile long requestedNanos;
     private volatile long pausedUntilNanos;
+    private volatile long hurriedFromNanos;
+    private volatile long limitBytes;
+    private long looks;
+
+    /** Overwritten values, and deletes before the start, are not counted. So a disk that fills up is compacted once. */
+    private volatile boolean isCompactedSinceFull;
 
     private record KeyRange(Bytes from, Bytes to) {}
 
-    /** @param stepBytes how much one step of a compaction writes before it deletes its inputs */
     CompactionWorker(
             RocksDB db,
             NativeUse use,
             DamageMark mark,
             BlobFiles blobs,
             Ticker ticker,
-            LongSupplier usableBytes,
-            long stepBytes) {
+            DiskRoom room,
+            RocksResources resources) {
         this.db = db;
         this.use = use;
         this.mark = mark;
         this.blobs = blobs;
         this.ticker = ticker;
-        this.usableBytes = usableBytes;
-        this.stepBytes = stepBytes;
+        this.room = room;
+        this.steps = new CompactionSteps(db, resources.options(), room);
+        this.stepBytes = resources.compactionStepBytes();
+        this.limitBytes = stepBytes;
+        this.hurriedFromNanos = ticker.read();
         this.pausedUntilNanos = ticker.read();
     }
 
@@ -98,7 +117,13 @@ final class CompactionWorker {
     }
 
     void start() {
-        var _ = worker.scheduleWithFixedDelay(this::compactWhatIsDue, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
+        var _ = worker.scheduleWithFixedDelay(this::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void look() {
+        if (++looks % AMPLE_LOOKS == 0 || room.isTight()) {
+            compactWhatIsDue();
+        }
     }
 
     /** Deletes among living keys, which come as an empty range, are left to {@link DeletedData}. */
@@ -134,19 +159,13 @@ final class CompactionWorker {
             return;
         }
         try {
-            // A compaction that meets an unreadable block ends all writes.
-            if (!mark.isSet() && ticker.read() - pausedUntilNanos >= 0) {
-                compactAllIfWorthwhile();
-            }
-            while (!mark.isSet()
-                    && !ranges.isEmpty()
-                    && ticker.read() - requestedNanos >= QUIET_NANOS
-                    && hasRoomForRange()) {
-                compact(ranges.remove());
-            }
-            if (!mark.isSet()) {
-                // Without a pause: garbage comes as fast as values are overwritten.
-                blobs.collectGarbage(ofAll, stepBytes, usableBytes.getAsLong());
+            limitSteps(room.isTight() ? stepBytes / SMALL_STEPS : stepBytes);
+            compactAllIfWorthwhile();
+            compactRanges();
+            // Without a pause: garbage comes as fast as values are overwritten.
+            collectGarbage();
+            if (room.isTight()) {
+                var _ = finish(steps::unblock);
             }
             separateLeftovers();
         } catch (RocksDBException e) {
@@ -159,35 +178,110 @@ final class CompactionWorker {
         }
     }
 
+    /** A compaction that meets an unreadable block ends all writes. */
+    private boolean mayCompact() {
+        return !mark.isSet() && !worker.isShutdown();
+    }
+
     private void separateLeftovers() throws RocksDBException {
         boolean hasMore = true;
-        while (hasMore && !mark.isSet() && !worker.isShutdown() && hasRoomFor(measure())) {
+        while (hasMore && mayCompact()) {
             hasMore = blobs.separateLeftover();
         }
     }
 
-    /** A compaction that fills the disk ends all writes. */
-    private boolean hasRoomFor(DeletedData all) {
-        return usableBytes.getAsLong() >= 2 * Math.min(all.bytes(), stepBytes);
-    }
-
-    /** A partition often leaves because the disk is nearly full, so this asks only for level 0 and one step. */
-    private boolean hasRoomForRange() throws RocksDBException {
-        long firstLevelBytes = db.getColumnFamilyMetaData().levels().getFirst().size();
-        return usableBytes.getAsLong() >= Math.min(measure().bytes(), firstLevelBytes + stepBytes);
-    }
-
     private void compactAllIfWorthwhile() throws RocksDBException {
+        boolean isFull = room.look();
+        if (!isFull) {
+            isCompactedSinceFull = false;
+        }
         DeletedData deleted = measure();
-        if (!deleted.isWorthCompacting() || !hasRoomFor(deleted)) {
+        long startNanos = ticker.read();
+        boolean isUrgent = deleted.isInTheWay(room.spareBytes());
+        boolean isDue = isUrgent || deleted.isWorthCompacting() || (isFull && !isCompactedSinceFull);
+        if (!mayCompact() || !isDue || startNanos - (isUrgent ? hurriedFromNanos : pausedUntilNanos) < 0) {
             return;
         }
-        long startNanos = ticker.read();
-        freedBytes.addAndGet(-deleted.freedBytes());
-        compactInSmallSteps(null, null, ofAll);
-        skipped.set(0);
+        boolean isDone = compactAll(0);
+        if (isDone) {
+            freedBytes.addAndGet(-deleted.freedBytes());
+            skipped.set(0);
+            isCompactedSinceFull = isFull;
+        }
         long endNanos = ticker.read();
         pausedUntilNanos = endNanos + PAUSE_FACTOR * (endNanos - startNanos);
+        // Without new deletes, the tombstones were those that a snapshot keeps, and a hurry would gain nothing.
+        hurriedFromNanos = isDone && (!isUrgent || deleted.freedBytes() > 0) ? endNanos : pausedUntilNanos;
+    }
+
+    private void compactRanges() throws RocksDBException {
+        while (mayCompact() && !ranges.isEmpty() && ticker.read() - requestedNanos >= QUIET_NANOS) {
+            int count = 1;
+            if (room.isTight()) {
+                count = ranges.size();
+                if (!compactAll(0)) {
+                    return;
+                }
+            } else {
+                compact(ranges.element());
+            }
+            for (; count > 0; count--) {
+                ranges.remove();
+            }
+        }
+    }
+
+    private void collectGarbage() throws RocksDBException {
+        long last = blobs.lastToCollect(stepBytes, room);
+        if (last > 0 && mayCompact()) {
+            try {
+                blobs.collectThrough(last);
+                var _ = compactAll(last);
+            } finally {
+                blobs.collectThrough(0);
+            }
+        }
+    }
+
+    /**
+     * Returns whether all of it was done.
+     *
+     * @param lastBlobFile up to which garbage is being collected; 0 for none
+     */
+    private boolean compactAll(long lastBlobFile) throws RocksDBException {
+        if (!room.isTight() && lastBlobFile > 0) {
+            // Each step makes a blob file, so these steps are large.
+            db.compactRange(db.getDefaultColumnFamily(), null, null, ofAll);
+            return true;
+        } else if (!room.isTight()) {
+            compactInSmallSteps(null, null, ofAll);
+            return true;
+        }
+        Stepwise all = steps.ofEverything();
+        return finish(() -> {
+            if (lastBlobFile > 0) {
+                blobs.collectThrough(lastBlobFile);
+            }
+            return all.step();
+        });
+    }
+
+    private boolean finish(Stepwise work) throws RocksDBException {
+        int tries = 0;
+        while (mayCompact() && tries < BUSY_TRIES) {
+            Progress progress = work.step();
+            switch (progress) {
+                case STEPPED -> tries = 0;
+                case BUSY -> {
+                    tries++;
+                    LockSupport.parkNanos(BUSY_NANOS);
+                }
+                case NO_ROOM, DONE -> {
+                    return progress == Progress.DONE;
+                }
+            }
+        }
+        return false;
     }
 
     private DeletedData measure() throws RocksDBException {
@@ -228,9 +322,12 @@ final class CompactionWorker {
     }
 
     private void limitSteps(long bytes) throws RocksDBException {
-        db.setOptions(MutableColumnFamilyOptions.builder()
-                .setMaxCompactionBytes(bytes)
-                .build());
+        if (bytes != limitBytes) {
+            db.setOptions(MutableColumnFamilyOptions.builder()
+                    .setMaxCompactionBytes(bytes)
+                    .build());
+            limitBytes = bytes;
+        }
     }
 
     /** Breaks off what runs, and begins nothing more. */

@@ -18,6 +18,18 @@ record DeletedData(long entries, long tombstones, long bytes, long skipped, long
 
     private static final int BYTES_PER_FREED_BYTE = 4;
 
+    /** Even on a full disk, no more is written to free one byte. */
+    private static final int MOST_BYTES_PER_FREED_BYTE = 128;
+
+    /** Whether garbage is to go because the disk has only so many bytes to spare. */
+    static boolean isInTheWay(long garbageBytes, long allBytes, long spareBytes) {
+        return garbageBytes > Math.max(spareBytes / 2, allBytes / MOST_BYTES_PER_FREED_BYTE);
+    }
+
+    boolean isInTheWay(long spareBytes) {
+        return isInTheWay(Math.max(freedBytes, bytes / Math.max(1, entries) * tombstones), bytes, spareBytes);
+    }
+
     boolean isWorthCompacting() {
         return (tombstones >= FEW_TOMBSTONES && (tombstones >= entries / ENTRIES_PER_TOMBSTONE || skipped >= entries))
                 || (freedBytes >= FEW_BYTES && freedBytes >= bytes / BYTES_PER_FREED_BYTE);

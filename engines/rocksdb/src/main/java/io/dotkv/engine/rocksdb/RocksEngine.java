@@ -47,6 +47,7 @@ public final class RocksEngine implements Engine {
     private final NativeUse use = new NativeUse();
     private final ProbeGate probes = new ProbeGate();
     private final BlobFiles blobs;
+    private final DiskRoom room;
     private final CompactionWorker space;
     private final ReadOptions cachedOnly = new ReadOptions().setReadTier(ReadTier.BLOCK_CACHE_TIER);
     private final ReadOptions fromDisk = new ReadOptions();
@@ -59,14 +60,8 @@ public final class RocksEngine implements Engine {
         this.directory = directory;
         this.mark = DamageMark.of(directory, this::stopCompactions);
         this.blobs = new BlobFiles(db, resources.options());
-        this.space = new CompactionWorker(
-                db,
-                use,
-                mark,
-                blobs,
-                Ticker.systemTicker(),
-                directory.toFile()::getUsableSpace,
-                resources.compactionStepBytes());
+        this.room = new DiskRoom(db, resources, this::freeBytes);
+        this.space = new CompactionWorker(db, use, mark, blobs, Ticker.systemTicker(), room, resources);
     }
 
     /**
@@ -83,6 +78,10 @@ public final class RocksEngine implements Engine {
                 new RocksRebuild(resources.options(), settings.directory()).run();
             }
             PrivateFiles.createFolders(settings.directory());
+            if (DiskRoom.isTight(settings.directory().toFile().getUsableSpace(), settings.memtableBytes())) {
+                // Until the first look at the room.
+                resources.limitCompactions(0);
+            }
             RocksDB db = RocksDB.open(resources.options(), settings.directory().toString());
             RocksEngine engine = new RocksEngine(resources, db, settings.directory());
             engine.space.start();
@@ -289,6 +288,25 @@ public final class RocksEngine implements Engine {
     @Override
     public boolean isDamaged() {
         return mark.isSet();
+    }
+
+    @Override
+    public @Nullable String whyFull() {
+        return isDiskFull()
+                ? "the disk is nearly full: " + (freeBytes() >> 20) + " MiB are free, and the engine keeps "
+                        + (room.reserveBytes() >> 20)
+                        + " MiB for deletes and compactions; delete keys, add nodes, or make room on the disk"
+                : null;
+    }
+
+    @Override
+    public boolean isDiskFull() {
+        return call("measure", room::look);
+    }
+
+    @Override
+    public long spareDiskBytes() {
+        return room.spareBytes();
     }
 
     @Override

@@ -27,6 +27,13 @@ final class RocksFailures {
                         && FAILED_READ.matcher(String.valueOf(e.getMessage())).find());
     }
 
+    /** Whether a compaction did not begin, because its files are busy or gone, or for lack of room. */
+    static boolean isPostponed(RocksDBException e) {
+        Status.Code code = codeOf(e);
+        // Java has no name for the code "compaction too large".
+        return code == Status.Code.Aborted || code == Status.Code.InvalidArgument || code == Status.Code.Undefined;
+    }
+
     static Status.@Nullable Code codeOf(RocksDBException e) {
         Status status = e.getStatus();
         return status == null ? null : status.getCode();

@@ -1,6 +1,7 @@
 package io.dotkv.engine.rocksdb;
 
 import io.dotkv.engine.journal.EngineStack;
+import io.dotkv.engine.journal.Volume;
 import io.dotkv.engine.journal.cache.RowCache;
 import io.dotkv.engine.journal.cache.TimedReads;
 import io.dotkv.engine.journal.disk.SystemDisk;
@@ -32,7 +33,8 @@ public final class RocksProvider implements EngineProvider {
 
     @Override
     public Engine open(EngineSettings settings) {
-        return EngineStack.openDespiteDamage(() -> openOnce(settings));
+        EngineSettings fitted = Volume.of(settings.directory()).fit(settings);
+        return EngineStack.openDespiteDamage(() -> openOnce(fitted));
     }
 
     private static Engine openOnce(EngineSettings settings) {

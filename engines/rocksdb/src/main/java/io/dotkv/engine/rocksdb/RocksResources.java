@@ -7,9 +7,12 @@ import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
 import org.rocksdb.CompressionType;
+import org.rocksdb.Env;
 import org.rocksdb.IndexType;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileManager;
 import org.rocksdb.WALRecoveryMode;
 
 /**
@@ -17,7 +20,7 @@ import org.rocksdb.WALRecoveryMode;
  *
  * @param ofCheckpoints the options for the table files that are ingested
  */
-record RocksResources(Options options, Options ofCheckpoints, BloomFilter filter, Cache cache)
+record RocksResources(Options options, Options ofCheckpoints, BloomFilter filter, Cache cache, SstFileManager files)
         implements AutoCloseable {
     private static final int BLOOM_BITS_PER_KEY = 10;
     private static final int LEVEL_SIZE_FACTOR = 4;
@@ -49,7 +52,11 @@ record RocksResources(Options options, Options ofCheckpoints, BloomFilter filter
     /** With larger memtables, the whole filter of a checkpoint could take too much of a shard of the cache. */
     private static final long WHOLE_FILTER_MEMTABLE_BYTES = 256 << 20;
 
+    /** RocksDB ends all writes when its files reach their limit, so that limit is out of reach. */
+    private static final long UNREACHED_BYTES = 1L << 60;
+
     static RocksResources of(EngineSettings settings) {
+        SstFileManager files = newFileManager();
         long cacheBytes = settings.blockCacheBytes();
         long shards = Math.max(cacheBytes / MIN_SHARD_BYTES, Math.clamp(cacheBytes / SMALL_SHARD_BYTES, 1, 4));
         int shardBits = LongMath.log2(shards, RoundingMode.FLOOR);
@@ -70,6 +77,9 @@ record RocksResources(Options options, Options ofCheckpoints, BloomFilter filter
         long affordableFiles = Math.max(FEW_OPEN_FILES, cacheBytes / CACHE_BYTES_PER_OPEN_FILE);
         Options options = new Options()
                 .setCreateIfMissing(true)
+                .setSstFileManager(files)
+                // Or each file would take its greatest size from the disk at once.
+                .setAllowFAllocate(false)
                 .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery)
                 // Two memtables at the most: one that is written to and one that is flushed. With both full, writes
                 // wait.
@@ -98,7 +108,22 @@ record RocksResources(Options options, Options ofCheckpoints, BloomFilter filter
                 .setTableFormatConfig(table);
         Options ofCheckpoints =
                 new Options(options).setTableFormatConfig(table.setPartitionFilters(!cachesWholeFilters(settings)));
-        return new RocksResources(options, ofCheckpoints, filter, cache);
+        return new RocksResources(options, ofCheckpoints, filter, cache, files);
+    }
+
+    private static SstFileManager newFileManager() {
+        try {
+            SstFileManager files = new SstFileManager(Env.getDefault());
+            files.setMaxAllowedSpaceUsage(UNREACHED_BYTES);
+            return files;
+        } catch (RocksDBException e) {
+            throw RocksFailures.of("cannot set up RocksDB", e);
+        }
+    }
+
+    /** RocksDB begins no compaction whose input, with that of the running ones, is larger than this. */
+    void limitCompactions(long bytes) {
+        files.setCompactionBufferSize(Math.max(0, UNREACHED_BYTES - files.getTotalSize() - bytes));
     }
 
     /**
@@ -134,5 +159,6 @@ record RocksResources(Options options, Options ofCheckpoints, BloomFilter filter
         options.close();
         filter.close();
         cache.close();
+        files.close();
     }
 }

@@ -48,8 +48,8 @@ class CompactionWorkerTest {
                 DamageMark.of(directory),
                 new BlobFiles(db, resources.options()),
                 ticker,
-                () -> usableBytes,
-                resources.compactionStepBytes());
+                new DiskRoom(db, resources, () -> usableBytes),
+                resources);
         fillThreePartitions();
     }
 
@@ -99,7 +99,7 @@ class CompactionWorkerTest {
         workAfter(60);
         assertThat(fileSizes()).isEqualTo(before);
 
-        usableBytes = 4 * PARTITION_BYTES;
+        usableBytes = 6 * PARTITION_BYTES;
         workAfter(5);
         assertThat(sum(fileSizes())).isBetween(2 * PARTITION_BYTES, sum(before) - PARTITION_BYTES);
     }

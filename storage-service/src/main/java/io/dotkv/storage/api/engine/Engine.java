@@ -97,9 +97,17 @@ public interface Engine extends View, AutoCloseable {
         return null;
     }
 
-    /** Whether its disk makes it {@linkplain #whyFull full}, whatever its {@link #room} says. Asks the system. */
+    /**
+     * Whether its disk makes it {@linkplain #whyFull full}, whatever its {@link #room} says. It is asked for each
+     * write, so the journal remembers the answer of the engine behind it.
+     */
     default boolean isDiskFull() {
         return false;
+    }
+
+    /** How much more it can write until its disk is full. It is asked and remembered like {@link #isDiskFull}. */
+    default long spareDiskBytes() {
+        return Long.MAX_VALUE;
     }
 
     /** How much of its memory for keys it uses. Cheap: it is asked for each write. */

@@ -102,6 +102,11 @@ public class ForwardingEngine implements Engine {
     }
 
     @Override
+    public long spareDiskBytes() {
+        return engine.spareDiskBytes();
+    }
+
+    @Override
     public long diskBytes() {
         return engine.diskBytes();
     }

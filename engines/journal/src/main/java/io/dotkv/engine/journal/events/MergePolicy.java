@@ -22,6 +22,9 @@ record MergePolicy(EventKind kind, EventSettings settings) {
     /** A batch counts as this part of a full run at least, so that merges end when batches are small. */
     private static final int LEAST_STEP = 1024;
 
+    /** A merge that frees nothing takes at most this part of the free disk, which the engine behind needs too. */
+    private static final int FREE_PART = 8;
+
     /**
      * The next runs to merge, the oldest first; none when nothing is due. One merge at a time for each level, and none
      * that could take more than half of the free disk.
@@ -45,7 +48,7 @@ record MergePolicy(EventKind kind, EventSettings settings) {
                 chosen.add(run);
                 entries += run.entries();
                 boolean isEnough = chosen.size() == fanout(run.level()) || entries >= settings.fullEntries();
-                if (isEnough && fits(chosen, freeBytes / 2)) {
+                if (isEnough && fits(chosen, freeBytes / FREE_PART)) {
                     return chosen;
                 } else if (isEnough) {
                     chosen.clear();

@@ -41,6 +41,8 @@ final class Checkpoints {
     private final AtomicLong waitedNanos = new AtomicLong();
     private final AtomicLong count = new AtomicLong();
     private volatile boolean isClosed;
+    private volatile boolean isDiskFull;
+    private volatile long spareDiskBytes;
 
     Checkpoints(Engine behind, JournalPorts ports, int lanes) {
         this.lanes = lanes;
@@ -79,7 +81,22 @@ final class Checkpoints {
         tables.forEach(table -> batch.frees(table.freedBytes()));
         batch.splitAt(merged.splits(EngineSettings.checkpointParts(lanes), MIN_PART_BYTES));
         behind.write(batch, true);
+        lookAtDisk();
         count.addAndGet(tables.stream().filter(table -> !table.isEmpty()).count());
+    }
+
+    /** Each checkpoint looks too: fast writers fill a small reserve between two looks of a timer. */
+    synchronized void lookAtDisk() {
+        isDiskFull = behind.isDiskFull();
+        spareDiskBytes = behind.spareDiskBytes();
+    }
+
+    long spareDiskBytes() {
+        return spareDiskBytes;
+    }
+
+    boolean isDiskFull() {
+        return isDiskFull;
     }
 
     void reclaim(byte[] from, byte[] to) {

@@ -72,6 +72,7 @@ public final class JournaledEngine extends ForwardingEngine {
             if (behind.isDurable()) {
                 new LaneRecovery(behind, ports, budget, checkpoints, lanes).open();
             }
+            checkpoints.lookAtDisk();
             return new JournaledEngine(behind, budget, checkpoints, lanes);
         } catch (IOException | RuntimeException e) {
             checkpoints.close();
@@ -223,6 +224,7 @@ public final class JournaledEngine extends ForwardingEngine {
     /** What was removed frees nothing while it is in a memtable, and a full engine gets too few writes to fill one. */
     @Override
     public @Nullable String whyFull() {
+        checkpoints.lookAtDisk();
         String why = behind.whyFull();
         if (why != null) {
             lanes.checkpointSoon();
@@ -230,9 +232,20 @@ public final class JournaledEngine extends ForwardingEngine {
         return why;
     }
 
+    /** As of the last checkpoint or {@link #whyFull}. */
+    @Override
+    public boolean isDiskFull() {
+        return checkpoints.isDiskFull();
+    }
+
     @Override
     public boolean hasFailed() {
         return !checkpoints.isSound() || behind.hasFailed();
+    }
+
+    @Override
+    public long spareDiskBytes() {
+        return checkpoints.spareDiskBytes();
     }
 
     @Override

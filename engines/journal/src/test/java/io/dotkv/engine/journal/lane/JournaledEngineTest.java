@@ -225,6 +225,20 @@ class JournaledEngineTest extends EngineContract {
     }
 
     @Test
+    void aFullDiskIsKnownAfterTheCheckpointThatFillsIt() {
+        Engine engine = rig.open(2, 64 << 10);
+        rig.beforeCheckpoint = () -> rig.isDiskFull = true;
+        for (int number = 0; number < 100; number++) {
+            put(engine, number, 995);
+        }
+        assertThat(engine.isDiskFull()).isTrue();
+
+        rig.isDiskFull = false;
+        assertThat(engine.whyFull()).isNull();
+        assertThat(engine.isDiskFull()).isFalse();
+    }
+
+    @Test
     void theSizeOfARangeIncludesWhatIsOnlyInATable() {
         Engine engine = rig.open(2, 8 << 20);
         for (int number = 0; number < 10; number++) {

@@ -36,6 +36,7 @@ final class LaneRig implements AutoCloseable {
     final List<List<String>> copies = new ArrayList<>();
 
     long freedBytes;
+    volatile boolean isDiskFull;
     volatile Runnable beforeCheckpoint = () -> {};
     volatile Runnable beforeSnapshot = () -> {};
 
@@ -85,6 +86,11 @@ final class LaneRig implements AutoCloseable {
         Behind(boolean takesOnlyCheckpoints) {
             super(stored);
             this.takesOnlyCheckpoints = takesOnlyCheckpoints;
+        }
+
+        @Override
+        public boolean isDiskFull() {
+            return isDiskFull;
         }
 
         @Override
