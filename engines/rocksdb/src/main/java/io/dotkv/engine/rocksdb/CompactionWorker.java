@@ -197,8 +197,9 @@ final class CompactionWorker {
         }
         DeletedData deleted = measure();
         long startNanos = ticker.read();
-        boolean isUrgent = deleted.isInTheWay(room.spareBytes());
-        boolean isDue = isUrgent || deleted.isWorthCompacting() || (isFull && !isCompactedSinceFull);
+        boolean isNewlyFull = isFull && !isCompactedSinceFull;
+        boolean isUrgent = isNewlyFull || deleted.isInTheWay(room.spareBytes());
+        boolean isDue = isUrgent || deleted.isWorthCompacting();
         if (!mayCompact() || !isDue || startNanos - (isUrgent ? hurriedFromNanos : pausedUntilNanos) < 0) {
             return;
         }
@@ -211,7 +212,8 @@ final class CompactionWorker {
         long endNanos = ticker.read();
         pausedUntilNanos = endNanos + PAUSE_FACTOR * (endNanos - startNanos);
         // Without new deletes, the tombstones were those that a snapshot keeps, and a hurry would gain nothing.
-        hurriedFromNanos = isDone && (!isUrgent || deleted.freedBytes() > 0) ? endNanos : pausedUntilNanos;
+        hurriedFromNanos =
+                isDone && (!isUrgent || isNewlyFull || deleted.freedBytes() > 0) ? endNanos : pausedUntilNanos;
     }
 
     private void compactRanges() throws RocksDBException {
