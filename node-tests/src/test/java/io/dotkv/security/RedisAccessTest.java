@@ -216,6 +216,28 @@ final class RedisAccessTest {
     }
 
     @Test
+    void aReaderThatLosesItsRoleWhileItWaitsGetsNothingFromTheReadOfAnother() throws Exception {
+        String token = newUser("stays");
+        try (RespClient writer = connect();
+                RespClient stays = connect();
+                RespClient leaves = connect()) {
+            writer.call("AUTH", token);
+            stays.call("AUTH", token);
+            leaves.call("AUTH", newUser("leaves"));
+            stays.write("XREAD BLOCK 0 STREAMS cart:news 0\r\n");
+            GuardedNode.await("one waits", () -> writer.text("INFO", "clients").contains("blocked_clients:1"));
+            leaves.write("XREAD BLOCK 0 STREAMS cart:news 0\r\n");
+            GuardedNode.await("both wait", () -> writer.text("INFO", "clients").contains("blocked_clients:2"));
+            manage("role revoke leaves read-write cart:");
+
+            writer.call("XADD", "cart:news", 1, "f", "secret");
+
+            assertThat(String.valueOf(stays.read())).contains("secret");
+            assertThat(String.valueOf(leaves.read())).contains("NOPERM");
+        }
+    }
+
+    @Test
     void aUserWithoutRolesRunsNoScript() throws Exception {
         manage("user create idle");
         try (RespClient client = connect()) {

@@ -5,6 +5,7 @@ import io.dotkv.commands.Argument;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.verbs.Verbs;
+import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.redis.database.Errors;
@@ -17,8 +18,11 @@ import io.dotkv.redis.stream.StreamRequest;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +38,9 @@ final class StreamRead implements Pop {
 
     private final StreamRequest asked;
     private final List<Key> sources;
-    private List<Bytes> ids;
+    private volatile List<Bytes> ids;
+    /** What {@code XREAD} has found in each stream, once it has entries for a small reply. */
+    private volatile Map<Command, Reply> results = Map.of();
 
     StreamRead(StreamRequest asked) {
         this.asked = asked;
@@ -114,18 +120,67 @@ final class StreamRead implements Pop {
                 });
     }
 
+    /** Equal for the clients to which one read of this stream gives the same entries. */
+    List<Command> readsOf(Key source) {
+        return places().filter(at -> keyAt(at).equals(source)).map(this::readAt).toList();
+    }
+
+    boolean hasResults() {
+        return !results.isEmpty();
+    }
+
+    /** The looks at those of its streams that another command has not read in the same way. */
+    Stream<Command> looksBeside(StreamRead done) {
+        return places().filter(at -> !done.results.containsKey(readAt(at))).map(this::lookAt);
+    }
+
+    /**
+     * The reply from the results of another command. Null if it is large, or needs a read of its own.
+     *
+     * @param empty those of {@link #looksBeside} that have found nothing
+     */
+    @Nullable
+    Reply replyFrom(StreamRead done, Set<Command> empty) {
+        // Streams with one hash tag are read at one instant.
+        boolean isIsolated = sources.size() > 1 && scopeOf(sources).groups().size() == 1;
+        if (isIsolated && !sources.equals(done.sources)) {
+            return null;
+        }
+        Found found = new Found();
+        for (int at = 0; at < ids.size(); at++) {
+            Reply result = done.results.get(readAt(at));
+            if (result != null) {
+                found.add(keyAt(at), result, false);
+            } else if (isIsolated || !empty.contains(lookAt(at))) {
+                return null;
+            }
+        }
+        return found.isSmallReply() ? found.reply() : null;
+    }
+
+    private Command readAt(int place) {
+        return Command.of(Verbs.XREAD, keyAt(place), ids.get(place), Argument.of(asked.count()));
+    }
+
+    private Command lookAt(int place) {
+        return Command.of(Verbs.XNEWS, keyAt(place), ids.get(place));
+    }
+
     private CompletionStage<Reply> read(Keyspace keyspace) {
-        return keyspace.require(
-                        places().map(at -> Command.of(Verbs.XREAD, keyAt(at), ids.get(at), Argument.of(asked.count())))
-                                .toList())
-                .thenApply(replies -> {
-                    ids = replies.stream()
-                            .map(reply -> ((Reply.Bulk) itemsOf(reply).getLast()).bytes())
-                            .toList();
-                    Found found = new Found();
-                    places().forEach(at -> found.add(keyAt(at), replies.get(at), false));
-                    return found.reply();
-                });
+        List<Command> reads = places().map(this::readAt).toList();
+        return keyspace.require(reads).thenApply(replies -> {
+            ids = replies.stream()
+                    .map(reply -> ((Reply.Bulk) itemsOf(reply).getLast()).bytes())
+                    .toList();
+            Found found = new Found();
+            places().forEach(at -> found.add(keyAt(at), replies.get(at), false));
+            if (asked.blockMillis() >= 0) {
+                results = found.isSmallReply()
+                        ? places().collect(Collectors.toMap(reads::get, replies::get, (one, _) -> one))
+                        : Map.of();
+            }
+            return found.reply();
+        });
     }
 
     /**
@@ -195,6 +250,10 @@ final class StreamRead implements Pop {
                 items.add(entries);
                 bytes += Reply.weightBytes(entries);
             }
+        }
+
+        boolean isSmallReply() {
+            return !items.isEmpty() && bytes <= ByteBudget.SMALL_BYTES;
         }
 
         Reply reply() {

@@ -1,26 +1,39 @@
 package io.dotkv.redis.blocking;
 
 import io.dotkv.commands.Command;
+import io.dotkv.commands.Executed;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.redis.database.Database;
 import io.dotkv.redis.database.KeyProgram;
+import io.dotkv.redis.database.Requester;
 import io.dotkv.redis.database.Scope;
 import io.dotkv.redis.session.Session;
+import io.dotkv.replication.api.Access;
+import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.RequestContext;
+import io.dotkv.replication.api.Result;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.ListIterator;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A blocking command that has not been answered yet. Its attempts to pop and its time-out run one after the other, so
  * an element that is being popped when the time is over is still delivered.
  *
- * <p>On the session's scheduler, except for {@link #offer}.
+ * <p>On the session's scheduler, unless a method says otherwise.
  */
 final class Waiter {
 
@@ -34,13 +47,17 @@ final class Waiter {
     private final Delivery delivery;
     private final int database;
     private final long sinceNanos;
+    private final RequestContext context;
+    private final boolean isStrict;
     private final CompletableFuture<Reply> answer = new CompletableFuture<>();
     private CompletionStage<?> last = CompletableFuture.completedFuture(null);
     private Scheduler.Cancellable timeout = () -> {};
     private Scheduler.Cancellable poll = () -> {};
 
     /** Whether the command's reply is decided. The answer completes later if the pop still has to be ended. */
-    private boolean hasReply;
+    private volatile boolean hasReply;
+    /** The key whose offer has given it its reply. */
+    private volatile @Nullable Key servedBy;
 
     Waiter(Session session, WaitingLines lines, Pop pop, String name, Delivery delivery) {
         this.delivery = delivery;
@@ -49,6 +66,8 @@ final class Waiter {
         this.pop = pop;
         this.name = name;
         this.database = session.database();
+        this.context = Objects.requireNonNull(session.caller().context());
+        this.isStrict = session.caller().isStrict(database);
         this.sinceNanos = session.databases().clock().monotonicNanos();
     }
 
@@ -65,6 +84,98 @@ final class Waiter {
     /** Whether the waiter reads through a consumer group. Any thread. */
     boolean isConsumer() {
         return pop instanceof StreamRead read && read.isOfGroup();
+    }
+
+    /** Null unless the command is {@code XREAD}. Any thread, as are the next six methods. */
+    @Nullable
+    StreamRead plainRead() {
+        return pop instanceof StreamRead read && !read.isOfGroup() ? read : null;
+    }
+
+    boolean hasReply() {
+        return hasReply;
+    }
+
+    boolean wasServedBy(Key key) {
+        return key.equals(servedBy);
+    }
+
+    boolean isStrict() {
+        return isStrict;
+    }
+
+    String user() {
+        return context.caller().name();
+    }
+
+    /**
+     * Those of these looks that find nothing, as far as this waiter's user can tell. They run beside the session, which
+     * may have gone on to other commands. A user with a rate does not spend it on others.
+     */
+    CompletionStage<Set<Command>> findEmpty(List<Command> looks) {
+        if (looks.isEmpty()
+                || isStrict
+                || context.caller().hasRateLimit()
+                || database == session.databases().strictNumber()) {
+            return CompletableFuture.completedFuture(Set.of());
+        }
+        Requester caller = session.databases().newRequester(scheduler());
+        caller.context(context);
+        List<Command> allowed = looks.stream()
+                .filter(look ->
+                        caller.has(Access.Role.READ, database, look.key().bytes()))
+                .toList();
+        Set<Command> empty = new HashSet<>();
+        ListIterator<Command> rest = allowed.listIterator();
+        Supplier<CompletionStage<Boolean>> step = () -> !rest.hasNext()
+                ? CompletableFuture.completedFuture(false)
+                : session.databases()
+                        .get(database)
+                        .run(caller, allowed.subList(rest.nextIndex(), Database.endOfCall(allowed, rest.nextIndex())))
+                        .thenApply(some -> {
+                            for (Executed each : some) {
+                                Command look = rest.next();
+                                if (each.reply().equals(Reply.of(0))) {
+                                    empty.add(look);
+                                }
+                            }
+                            return some.stream()
+                                    .noneMatch(each -> Reply.hasCause(each.reply(), Reply.Cause.NOT_APPLIED));
+                        });
+        return CompletableFuture.completedFuture(step)
+                .thenComposeAsync(Requester::repeat, scheduler()::execute)
+                .handle((_, _) -> empty);
+    }
+
+    /**
+     * Answers an {@code XREAD} from the results of another, if they suffice. The client API is asked first, because the
+     * user may have lost a role or reached a limit during the wait.
+     */
+    CompletableFuture<?> answerFrom(StreamRead done, Set<Command> empty) {
+        Reply reply = Objects.requireNonNull(plainRead()).replyFrom(done, empty);
+        return reply == null
+                ? CompletableFuture.completedFuture(null)
+                : CompletableFuture.completedFuture(reply)
+                        .thenComposeAsync(
+                                _ -> {
+                                    CompletionStage<Void> tried = last.thenCompose(_ -> answerIfAllowed(reply));
+                                    last = tried;
+                                    return tried;
+                                },
+                                scheduler()::execute);
+    }
+
+    private CompletionStage<Void> answerIfAllowed(Reply reply) {
+        if (hasReply || session.isClosed()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        List<Access> needed = new ArrayList<>();
+        pop.sources().forEach(key -> needed.add(session.caller().access(Access.Role.READ, database, key.bytes())));
+        return session.caller().execute(new Operation.Authorize(needed)).thenAccept(result -> {
+            if (result instanceof Result.Done) {
+                answer(reply);
+            }
+        });
     }
 
     Scheduler scheduler() {
@@ -153,7 +264,10 @@ final class Waiter {
                                 && !session.isClosed()
                                 && (!pop.takesTurns() || isTurn.test(elements))
                         ? run(pop.scopeOf(List.of(key)), keyspace -> pop.offerFrom(session, key, keyspace, delivery))
-                                .thenCompose(reply -> ended(reply, pop.takesTurns() && elements == 1, caused))
+                                .thenCompose(reply -> {
+                                    servedBy = reply instanceof Reply.Items ? key : null;
+                                    return ended(reply, pop.takesTurns() && elements == 1, caused);
+                                })
                         : looked(key, size));
     }
 

@@ -1,5 +1,7 @@
 package io.dotkv.redis.blocking;
 
+import com.google.common.collect.LinkedHashMultiset;
+import com.google.common.collect.Multiset;
 import io.dotkv.commands.Command;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The waiters of a node, in one line for each key. A round offers the key to the waiters of its line, oldest first,
  * until one finds it empty. The round then skips those who wait for the same, such as the other consumers of a group. A
- * line has one round at a time, and at most one more that is due.
+ * line has one round at a time, and at most one more that is due. Clients in {@code XREAD} have a {@link SharedRead}.
  *
  * <p>All nodes with a line are woken. A waiter leaves one element for each other node whose first client has waited
  * longer, and its line then defers: it has another round whenever such a node tells of a change. That node may be dead,
@@ -32,12 +34,15 @@ import org.jspecify.annotations.Nullable;
 public final class WaitingLines implements Databases.Arrivals {
 
     private static final long DEFERRAL_MILLIS = 100;
+    /** Up to so many lines are polled one by one. */
+    private static final int FEW_LINES = 64;
 
     private final WakeUps wakeUps;
     private final ConcurrentHashMap<Awaited, Line> lines = new ConcurrentHashMap<>();
 
     private final Map<Waiter, CompletableFuture<?>> removals = new ConcurrentHashMap<>();
     private final PopWindows windows = new PopWindows();
+    private final LinePolls polls = new LinePolls();
     private int linesWithConsumers;
 
     private record Awaited(int database, Key key) {}
@@ -78,7 +83,12 @@ public final class WaitingLines implements Databases.Arrivals {
         Line line;
         synchronized (this) {
             line = lines.get(new Awaited(database, key));
-            if (line == null || !line.waiters.getFirst().equals(waiter)) {
+            if (line == null || !line.waiters.getFirst().equals(waiter) || line.isPolled) {
+                return;
+            }
+            if (lines.size() > FEW_LINES) {
+                line.isPolled = true;
+                polls.add(waiter, database, List.copyOf(line.looks.elementSet()), line::polled);
                 return;
             }
         }
@@ -130,7 +140,9 @@ public final class WaitingLines implements Databases.Arrivals {
         private final CompletionStage<Void> known;
 
         private final LinkedHashSet<Waiter> waiters = new LinkedHashSet<>();
+        private final Multiset<Command> looks = LinkedHashMultiset.create(1);
         private int consumers;
+        private boolean isPolled;
         private boolean isServing;
         private @Nullable CompletableFuture<Void> due;
 
@@ -148,12 +160,27 @@ public final class WaitingLines implements Databases.Arrivals {
             if (waiter.isConsumer() && consumers++ == 0) {
                 linesWithConsumers++;
             }
-            waiters.add(waiter);
+            if (waiters.add(waiter)) {
+                looks.add(waiter.look(awaited.key()));
+            }
+        }
+
+        void polled(boolean isEmpty) {
+            synchronized (WaitingLines.this) {
+                isPolled = false;
+            }
+            if (!isEmpty) {
+                var _ = serve();
+            }
         }
 
         void remove(Waiter waiter) {
             boolean wasFirst = waiters.getFirst().equals(waiter);
-            if (waiters.remove(waiter) && waiter.isConsumer() && --consumers == 0) {
+            if (!waiters.remove(waiter)) {
+                return;
+            }
+            looks.remove(waiter.look(awaited.key()));
+            if (waiter.isConsumer() && --consumers == 0) {
                 linesWithConsumers--;
             }
             if (waiters.isEmpty()) {
@@ -214,7 +241,8 @@ public final class WaitingLines implements Databases.Arrivals {
 
         private void next() {
             CompletableFuture<Void> round;
-            Iterator<Waiter> left;
+            List<Waiter> all;
+            int kinds;
             synchronized (WaitingLines.this) {
                 round = due;
                 due = null;
@@ -222,12 +250,15 @@ public final class WaitingLines implements Databases.Arrivals {
                 if (round == null) {
                     return;
                 }
-                left = List.copyOf(waiters).iterator();
+                all = new ArrayList<>(waiters);
+                kinds = looks.elementSet().size();
             }
+            Iterator<Waiter> left = all.iterator();
+            SharedRead shared = new SharedRead(awaited.key(), all);
             List<CompletableFuture<?>> caused = new ArrayList<>();
             Set<Command> exhausted = new HashSet<>();
-            var _ = Requester.repeat(() -> left.hasNext()
-                            ? offer(left.next(), exhausted, caused)
+            var _ = Requester.repeat(() -> left.hasNext() && exhausted.size() < kinds
+                            ? offer(left.next(), exhausted, caused, shared)
                             : CompletableFuture.completedFuture(false))
                     .whenComplete((_, _) -> {
                         // A caused round may be the next of this line, so that does not wait for it.
@@ -239,7 +270,10 @@ public final class WaitingLines implements Databases.Arrivals {
         }
 
         private CompletionStage<Boolean> offer(
-                Waiter waiter, Set<Command> exhausted, List<CompletableFuture<?>> caused) {
+                Waiter waiter, Set<Command> exhausted, List<CompletableFuture<?>> caused, SharedRead shared) {
+            if (waiter.plainRead() != null && waiter.hasReply()) {
+                return CompletableFuture.completedFuture(true);
+            }
             Command look = waiter.look(awaited.key());
             if (exhausted.contains(look)) {
                 return CompletableFuture.completedFuture(true);
@@ -248,11 +282,11 @@ public final class WaitingLines implements Databases.Arrivals {
                             awaited.key(),
                             elements -> isTurnOf(waiter, elements),
                             stage -> caused.add(stage.toCompletableFuture()))
-                    .thenApply(isLeft -> {
+                    .thenCompose(isLeft -> {
                         if (!isLeft) {
                             exhausted.add(look);
                         }
-                        return true;
+                        return shared.after(waiter).thenApply(_ -> true);
                     });
         }
 

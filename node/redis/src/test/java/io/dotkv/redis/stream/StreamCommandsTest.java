@@ -2,11 +2,13 @@ package io.dotkv.redis.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.commands.Command;
 import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.SessionClient;
 import io.dotkv.redis.SimulatedRedis;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -128,6 +130,58 @@ class StreamCommandsTest {
 
         assertThat(consumer.call("XREADGROUP GROUP g c NOACK STREAMS a b > >")).isEqualTo("[a, [[1-0, [f, v]]]]");
         assertThat(consumer.call("XREADGROUP GROUP g c NOACK STREAMS a b > >")).startsWith("-UNKNOWN");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"s $", "own# s $ $"})
+    void readersShareOneRead(String streams) {
+        List<SessionClient> readers = IntStream.range(0, 30)
+                .mapToObj(at -> blocked(0, "XREAD BLOCK 0 STREAMS " + streams.replace("#", "" + at)))
+                .toList();
+        List<Command> sent = new ArrayList<>();
+        redis.delayCommands(command -> !sent.add(command), Duration.ZERO);
+
+        redis.client().expect("XADD s 1 f v > 1-0");
+
+        assertThat(readers).map(SessionClient::read).containsOnly("[s, [[1-0, [f, v]]]]");
+        assertThat(sent)
+                .filteredOn(command -> command.verb().equals(Verbs.XREAD))
+                .hasSizeBetween(1, 2);
+    }
+
+    @Test
+    void aSharedReadKeepsTheIdsTheCountAndTheStreamsOfEachReader() {
+        List<SessionClient> readers = Stream.of(
+                        "STREAMS s 0", "STREAMS s 1", "COUNT 1 STREAMS s 0", "STREAMS s 1", "STREAMS t s 0 1")
+                .map(rest -> blocked(0, "XREAD BLOCK 0 " + rest))
+                .toList();
+
+        redis.client().exec("XADD s 1 f v", "XADD s 2 f v", "XADD t 3 f v");
+
+        assertThat(readers)
+                .map(SessionClient::read)
+                .containsExactly(
+                        "[s, [[1-0, [f, v]], [2-0, [f, v]]]]",
+                        "[s, [[2-0, [f, v]]]]",
+                        "[s, [[1-0, [f, v]]]]",
+                        "[s, [[2-0, [f, v]]]]",
+                        "[t, [[3-0, [f, v]]], s, [[2-0, [f, v]]]]");
+    }
+
+    @Test
+    void manyKeysArePolledTogetherAndALostWakeUpIsMadeUpFor() {
+        redis.separateBuses();
+        List<SessionClient> readers =
+                Stream.generate(() -> redis.client(1, 0)).limit(200).toList();
+        IntStream.range(0, 200).forEach(at -> readers.get(at).send("XREAD BLOCK 0 STREAMS s" + at + " $"));
+        redis.pass(Duration.ofSeconds(3));
+        int before = redis.operations(1);
+
+        redis.client().expect("XADD s7 1 f v > 1-0");
+        redis.pass(Duration.ofSeconds(2));
+
+        assertThat(readers).filteredOn(SessionClient::hasReply).containsExactly(readers.get(7));
+        assertThat(redis.operations(1) - before).isLessThan(30);
     }
 
     private SessionClient filled(int database, int entries) {
