@@ -21,6 +21,19 @@ public interface AnswerSpace {
     /** Gives back what is held. */
     void release();
 
+    /** How much the small answers of all streams hold, which are sent without a reservation. */
+    enum Backlog {
+        LOW,
+        /** A stream sends only what its client needs. */
+        HIGH,
+        /** A stream sends only some bytes, and what it has reserved. */
+        FULL
+    }
+
+    default Backlog backlog() {
+        return Backlog.LOW;
+    }
+
     /** What the client is told when a reservation was refused. */
     static Failure refusal(String subject) {
         return new Failure(

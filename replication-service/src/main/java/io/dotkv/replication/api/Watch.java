@@ -28,7 +28,25 @@ public record Watch(FeedFilter filter, Start start, boolean endsCaughtUp) {
     public record FromBeginning() implements Start {}
 
     /** Behind the answer that had this token. */
-    public record FromToken(String token) implements Start {}
+    public static final class FromToken implements Start {
+        private String token;
+
+        public FromToken(String token) {
+            this.token = token;
+        }
+
+        public String token() {
+            return token;
+        }
+
+        /**
+         * Drops the token once it is decoded. It is larger than an idle watch, whose operation lives as long as the
+         * watch.
+         */
+        public void forget() {
+            token = "";
+        }
+    }
 
     /** As a member of a consumer group, at its committed positions. */
     public record InGroup(Bytes name, GroupUser user) implements Start {}

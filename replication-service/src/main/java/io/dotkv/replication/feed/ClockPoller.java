@@ -8,12 +8,14 @@ import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.coordinate.RequestPorts;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.feed.FeedPosition;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -23,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -34,23 +37,30 @@ import org.jspecify.annotations.Nullable;
  * <p>A storage is asked again after a rest, once it has said that its clocks may have changed. One in this process says
  * so when they have, and any other at once. The rest lets the watches take many writes in one answer.
  *
+ * <p>A new clock becomes the source after a {@link ChangeSearch}, and wakes only the watches that it concerns.
+ *
  * <p>On the scheduler of the watches.
  */
 final class ClockPoller {
     private static final long OWN_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long REMOTE_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    /** New watches end the rest of the own storage after this time. */
+    private static final long OPENING_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long AVOID_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final RequestPorts port;
     private final Scheduler scheduler;
     private final Consumer<ReplicaClient> onLacksFar;
-    private final Set<Feed> feeds = new LinkedHashSet<>();
+    private final WatchMemory memory;
+    private final OpenWatches watches = new OpenWatches();
     private final Multiset<PartitionId> wanted = TreeMultiset.create();
     private final Map<PartitionId, Source> sources = new LinkedHashMap<>();
     private final Map<Avoided, Long> avoidedUntil = new LinkedHashMap<>();
     private final Map<ReplicaClient, Set<PartitionId>> plan = new LinkedHashMap<>();
-    private final Set<ReplicaClient> resting = new LinkedHashSet<>();
+    private final Set<ReplicaClient> asking = new LinkedHashSet<>();
+    private final Map<ReplicaClient, Scheduler.Cancellable> resting = new LinkedHashMap<>();
 
     /** Those that have signalled no change since they were asked. */
     private final Set<ReplicaClient> unchanged = new LinkedHashSet<>();
@@ -58,11 +68,49 @@ final class ClockPoller {
     private Map<PartitionId, Source> earlier = Map.of();
     private long wantedNanos;
     private boolean isTicking;
+    private boolean isOpening;
 
-    /** The replica that serves a partition, and its clock a moment after it was asked. */
-    record Source(ReplicaClient replica, DotSet clock, long askedNanos) {
+    /**
+     * The replica that serves a partition, and its clock a moment after it was asked.
+     *
+     * @param ofStates the position of the synced watches of states
+     * @param ofEvents the same for events
+     * @param hasMajority whether a majority could be reached at the last look. The time of the positions stands still
+     *     without one
+     */
+    record Source(
+            ReplicaClient replica, long askedNanos, FeedPosition ofStates, FeedPosition ofEvents, boolean hasMajority) {
+        Source(ReplicaClient replica, DotSet clock, long askedNanos) {
+            this(
+                    replica,
+                    askedNanos,
+                    FeedPosition.after(clock, 0),
+                    FeedPosition.after(clock.base(), 0).passing(clock),
+                    false);
+        }
+
+        DotSet clock() {
+            return ofStates.seen();
+        }
+
+        FeedPosition position(boolean isStates) {
+            return isStates ? ofStates : ofEvents;
+        }
+
+        Source currentAt(long wallMillis, boolean withMajority) {
+            return new Source(
+                    replica, askedNanos, ofStates.currentAt(wallMillis), ofEvents.currentAt(wallMillis), withMajority);
+        }
+
+        /** Whether it differs from an earlier source at most by further events, which the log can name. */
+        boolean continues(Source before) {
+            return replica.equals(before.replica)
+                    && clock().containsAll(before.clock())
+                    && before.clock().containsAll(clock().wholeBoots());
+        }
+
         boolean isLike(@Nullable Source other) {
-            return other != null && replica.equals(other.replica) && clock.equals(other.clock);
+            return other != null && replica.equals(other.replica) && clock().equals(other.clock());
         }
 
         /** Whether the clock has all that the replica had at that time. */
@@ -74,7 +122,8 @@ final class ClockPoller {
     private record Avoided(PartitionId partition, NodeId node) {}
 
     /** @param onLacksFar is told which replica lacks events of other regions, and none of its own */
-    ClockPoller(RequestPorts port, Scheduler scheduler, Consumer<ReplicaClient> onLacksFar) {
+    ClockPoller(RequestPorts port, Scheduler scheduler, WatchMemory memory, Consumer<ReplicaClient> onLacksFar) {
+        this.memory = memory;
         this.onLacksFar = onLacksFar;
         this.port = port;
         this.scheduler = scheduler;
@@ -85,26 +134,37 @@ final class ClockPoller {
         return sources.get(partition);
     }
 
-    /** Wakes a watch whenever sources have changed, and twice a second. */
+    OpenWatches watches() {
+        return watches;
+    }
+
+    /** Wakes a watch whenever sources have changes for it, and twice a second. */
     void want(Feed feed, Collection<PartitionId> partitions) {
-        feeds.add(feed);
+        watches.add(feed);
         wanted.addAll(partitions);
         wantedNanos = port.clock().monotonicNanos();
-        if (isTicking) {
-            plan();
-        } else {
+        feed.progress().begin(wantedNanos);
+        if (!isTicking) {
             tick();
+        } else if (!isOpening) {
+            isOpening = true;
+            scheduler.schedule(this::pollForNewWatches, OPENING_NANOS);
         }
     }
 
-    void release(Feed feed, Collection<PartitionId> partitions) {
-        feeds.remove(feed);
-        partitions.forEach(wanted::remove);
+    private void pollForNewWatches() {
+        isOpening = false;
         plan();
+        plan.keySet().stream().filter(ReplicaClient::isOwn).forEach(this::endRest);
     }
 
-    void wakeAll() {
-        feeds.forEach(Feed::wake);
+    void release(Feed feed, Collection<PartitionId> partitions) {
+        watches.remove(feed);
+        int before = wanted.elementSet().size();
+        partitions.forEach(wanted::remove);
+        if (wanted.elementSet().size() < before) {
+            plan();
+        }
     }
 
     /** A replica could not serve these partitions. */
@@ -112,19 +172,40 @@ final class ClockPoller {
         for (PartitionId partition : partitions) {
             avoidedUntil.put(
                     new Avoided(partition, replica.node()), port.clock().monotonicNanos() + AVOID_NANOS);
-            sources.remove(partition);
+            dropSource(partition);
         }
         plan.keySet().forEach(this::poll);
     }
 
+    private void dropSource(PartitionId partition) {
+        if (sources.containsKey(partition)) {
+            watches.unsync(partition, watches.all());
+            sources.remove(partition);
+        }
+    }
+
     private void tick() {
-        isTicking = !feeds.isEmpty();
-        plan();
-        closeGaps();
-        wakeAll();
+        isTicking = !watches.all().isEmpty();
         if (isTicking) {
             scheduler.schedule(this::tick, TICK_NANOS);
         }
+        plan();
+        closeGaps();
+        sources.replaceAll((partition, source) -> dated(partition, source, source));
+        watches.wakeAll();
+        memory.shed(watches.all());
+    }
+
+    /**
+     * A replica that is cut off does not know how far the history goes, so its time stays that of the source before.
+     */
+    private Source dated(PartitionId partition, Source source, @Nullable Source before) {
+        if (Objects.requireNonNull(port.topology().get()).hasEnough(partition, Consistency.DEFAULT, false)) {
+            return source.currentAt(port.clock().wallMillis(), true);
+        }
+        return before != null && source.continues(before)
+                ? source.currentAt(before.ofStates.currentMillis(), false)
+                : source;
     }
 
     /**
@@ -136,8 +217,8 @@ final class ClockPoller {
         Set<ReplicaClient> behindFar = new LinkedHashSet<>();
         earlier.forEach((partition, before) -> {
             Source now = sources.get(partition);
-            if (now != null && !now.clock.base().containsAll(before.clock)) {
-                (areFar(before.clock.minus(now.clock.base()), now.replica) ? behindFar : behind).add(now.replica);
+            if (now != null && !now.clock().base().containsAll(before.clock())) {
+                (areFar(before.clock().minus(now.clock().base()), now.replica) ? behindFar : behind).add(now.replica);
             }
         });
         behind.forEach(port.onUnconfirmed());
@@ -171,9 +252,12 @@ final class ClockPoller {
                     .ifPresent(replica -> plan.computeIfAbsent(replica, first -> new LinkedHashSet<>())
                             .add(partition));
         }
-        sources.entrySet()
-                .removeIf(each ->
-                        !plan.getOrDefault(each.getValue().replica, Set.of()).contains(each.getKey()));
+        sources.entrySet().stream()
+                .filter(each ->
+                        !plan.getOrDefault(each.getValue().replica, Set.of()).contains(each.getKey()))
+                .map(Map.Entry::getKey)
+                .toList()
+                .forEach(this::dropSource);
         plan.keySet().forEach(this::poll);
     }
 
@@ -181,14 +265,13 @@ final class ClockPoller {
         Set<PartitionId> partitions = plan.get(replica);
         if (partitions == null
                 || (unchanged.contains(replica) && partitions.stream().allMatch(each -> isFresh(sources.get(each))))
-                || !resting.add(replica)) {
+                || resting.containsKey(replica)
+                || !asking.add(replica)) {
             return;
         }
         // In this order: a change that the clocks do not show comes after the wish for a signal.
         if (unchanged.add(replica)) {
-            var _ = replica.storage()
-                    .nextChange()
-                    .thenRun(() -> scheduler.execute(() -> pollWithout(unchanged, replica)));
+            var _ = replica.storage().nextChange().thenRun(() -> scheduler.execute(() -> signalled(replica)));
         }
         long askedNanos = port.clock().monotonicNanos();
         ReplicaClient.onEnd(
@@ -196,8 +279,16 @@ final class ClockPoller {
                 outcome -> scheduler.execute(() -> polled(replica, partitions, askedNanos, outcome)));
     }
 
-    private void pollWithout(Set<ReplicaClient> reason, ReplicaClient replica) {
-        reason.remove(replica);
+    private void signalled(ReplicaClient replica) {
+        unchanged.remove(replica);
+        poll(replica);
+    }
+
+    private void endRest(ReplicaClient replica) {
+        Scheduler.Cancellable rest = resting.remove(replica);
+        if (rest != null) {
+            rest.cancel();
+        }
         poll(replica);
     }
 
@@ -208,24 +299,61 @@ final class ClockPoller {
 
     private void polled(
             ReplicaClient replica, Set<PartitionId> asked, long askedNanos, Outcome<List<PartitionClock>> outcome) {
-        scheduler.schedule(() -> pollWithout(resting, replica), replica.isOwn() ? OWN_REST_NANOS : REMOTE_REST_NANOS);
-        Set<PartitionId> unanswered =
-                new LinkedHashSet<>(Sets.intersection(asked, plan.getOrDefault(replica, Set.of())));
-        boolean isChanged = false;
+        Map<PartitionId, Source> polled = new LinkedHashMap<>();
+        Map<PartitionId, ChangeSearch.Step> steps = new LinkedHashMap<>();
         if (outcome instanceof Outcome.Done<List<PartitionClock>>(List<PartitionClock> clocks)) {
-            for (PartitionClock clock : clocks) {
-                if (clock.votesLocally() && unanswered.remove(clock.partition())) {
-                    Source source = new Source(replica, clock.clock(), askedNanos);
-                    Source before = sources.put(clock.partition(), source);
-                    isChanged |= !source.isLike(before) || !isFresh(before);
-                }
+            clocks.stream()
+                    .filter(PartitionClock::votesLocally)
+                    .forEach(each -> polled.put(each.partition(), new Source(replica, each.clock(), askedNanos)));
+        }
+        polled.forEach((partition, source) -> {
+            Source before = sources.get(partition);
+            if (before != null && !source.isLike(before) && source.continues(before)) {
+                steps.put(partition, new ChangeSearch.Step(before, source));
+            }
+        });
+        List<ChangeSearch> searches = watches.search(steps, scheduler);
+        var _ = CompletableFuture.allOf(
+                        searches.stream().map(ChangeSearch::ended).toArray(CompletableFuture<?>[]::new))
+                .thenRun(() -> scheduler.execute(() -> searched(replica, asked, polled, searches)));
+    }
+
+    private void searched(
+            ReplicaClient replica,
+            Set<PartitionId> asked,
+            Map<PartitionId, Source> polled,
+            List<ChangeSearch> searches) {
+        asking.remove(replica);
+        resting.put(
+                replica,
+                scheduler.schedule(() -> endRest(replica), replica.isOwn() ? OWN_REST_NANOS : REMOTE_REST_NANOS));
+        Set<PartitionId> unanswered = new LinkedHashSet<>();
+        for (PartitionId partition : Sets.intersection(asked, plan.getOrDefault(replica, Set.of()))) {
+            Source source = polled.get(partition);
+            if (source == null) {
+                unanswered.add(partition);
+            } else {
+                replaceSource(partition, source, searches);
             }
         }
         if (!unanswered.isEmpty()) {
             avoid(replica, unanswered);
         }
-        if (isChanged) {
-            wakeAll();
+        watches.wakeDue();
+    }
+
+    /** A replica is asked once at a time, so a source that it continues is the one from which the searches began. */
+    private void replaceSource(PartitionId partition, Source source, List<ChangeSearch> searches) {
+        Source before = sources.get(partition);
+        if (source.isLike(before)) {
+            if (isFresh(before)) {
+                return;
+            }
+        } else if (before != null && source.continues(before)) {
+            searches.forEach(search -> watches.unsync(partition, search.concerned(partition)));
+        } else {
+            watches.unsync(partition, watches.all());
         }
+        sources.put(partition, dated(partition, source, before));
     }
 }

@@ -1,5 +1,6 @@
 package io.dotkv.replication.feed;
 
+import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.Scheduler;
@@ -9,10 +10,9 @@ import io.dotkv.replication.api.Result;
 import io.dotkv.replication.coordinate.RequestPorts;
 import io.dotkv.replication.feed.WatchCoordination.Moment;
 import io.dotkv.replication.route.ReplicaClient;
-import io.dotkv.replication.route.Topology;
 import io.dotkv.replication.strict.StrictKeys;
 import io.dotkv.storage.api.Outcome;
-import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.feed.FeedFilter;
 import io.dotkv.storage.api.feed.FeedPage;
 import io.dotkv.storage.api.feed.KeyChange;
 import java.util.List;
@@ -36,16 +36,30 @@ public final class Feed implements AutoCloseable {
     private static final Failure STOPPING = new Failure(
             Failure.Reason.STOPPING, "This node is stopping. Continue the watch at another node, with the last token.");
 
+    private static final Failure SHED = new Failure(
+            Failure.Reason.OVERLOADED,
+            "The watch was ended: it is behind, and the memory for the watches of this node is full. Continue with the "
+                    + "last token.");
+
     private final Shared shared;
     private final WatchCoordination core;
     private final AnswerSpace space;
     private final Consumer<Feed> onClose;
+    private final WatchMemory.Part memory;
     private final AtomicBoolean closed = new AtomicBoolean();
+    private Failure ending = STOPPING;
+    private boolean isReading;
     private CompletableFuture<Result<FeedBatch>> answer = new CompletableFuture<>();
 
     /** What all watches of a node use. */
     record Shared(
-            RequestPorts requests, Scheduler scheduler, StrictKeys keys, ConsumerGroups groups, ClockPoller poller) {
+            RequestPorts requests,
+            Scheduler scheduler,
+            StrictKeys keys,
+            ConsumerGroups groups,
+            ClockPoller poller,
+            WatchReads reads,
+            WatchMemory memory) {
         long deadlineNanos() {
             return requests.clock().monotonicNanos() + CALL_NANOS;
         }
@@ -55,14 +69,15 @@ public final class Feed implements AutoCloseable {
         }
     }
 
-    Feed(Shared shared, WatchCoordination core, AnswerSpace space, Consumer<Feed> onClose) {
+    Feed(Shared shared, WatchCoordination core, AnswerSpace space, WatchMemory.Part memory, Consumer<Feed> onClose) {
+        this.memory = memory;
         this.shared = shared;
         this.core = core;
         this.space = space;
         this.onClose = onClose;
     }
 
-    /** The next changes, or a heartbeat after a second or two. After a failure the feed is to be closed. */
+    /** The next changes, or a heartbeat after a few seconds. After a failure the feed is to be closed. */
     public CompletionStage<Result<FeedBatch>> next() {
         CompletableFuture<Result<FeedBatch>> next = new CompletableFuture<>();
         shared.scheduler.execute(() -> {
@@ -72,9 +87,34 @@ public final class Feed implements AutoCloseable {
         return next;
     }
 
-    /** A source has changed, or time has passed. Any thread. */
+    FeedFilter filter() {
+        return core.filter();
+    }
+
+    FeedProgress progress() {
+        return core.progress();
+    }
+
+    long heldBytes() {
+        return memory.bytes();
+    }
+
+    /** Ends the watch for lack of memory. */
+    void shed() {
+        ending = SHED;
+        close();
+    }
+
+    /** A source has changed, or time has passed. On the scheduler. */
     void wake() {
-        post(core::wake);
+        run(core::wake);
+    }
+
+    private void endRead(Function<Moment, List<WatchEffect>> event) {
+        shared.scheduler.execute(() -> {
+            isReading = false;
+            run(event);
+        });
     }
 
     private void post(Function<Moment, List<WatchEffect>> event) {
@@ -84,29 +124,54 @@ public final class Feed implements AutoCloseable {
     private void run(Function<Moment, List<WatchEffect>> event) {
         RequestPorts requests = shared.requests;
         if (closed.get() || requests.admission().isClosed()) {
-            answer.complete(new Result.NotApplied<>(STOPPING));
-            return;
+            shared.reads.stopWaiting(this);
+            // A client that does not read keeps this object alive.
+            progress().forget(progress().partitions().toList());
+            answer.complete(new Result.NotApplied<>(ending));
+        } else {
+            event.apply(now()).forEach(this::carryOut);
+            memory.hold(progress().compact());
+            if (core.awaitsClock()) {
+                shared.poller.watches().wakeAtNextClock(this);
+            }
         }
-        Topology topology = Objects.requireNonNull(requests.topology().get());
-        event.apply(new Moment(
-                        requests.clock().monotonicNanos(), requests.clock().wallMillis(), topology))
-                .forEach(this::carryOut);
+        if (!isReading) {
+            shared.reads.endTurn(this);
+        }
+    }
+
+    private Moment now() {
+        RequestPorts requests = shared.requests;
+        return new Moment(
+                requests.clock().monotonicNanos(),
+                requests.clock().wallMillis(),
+                Objects.requireNonNull(requests.topology().get()),
+                shared.memory.watches(),
+                shared.reads.mayRead(this),
+                space.backlog());
     }
 
     private void carryOut(WatchEffect effect) {
         switch (effect) {
             case WatchEffect.Join(ConsumerGroups.Candidate who, Optional<ConsumerGroup> known) -> join(who, known);
-            case WatchEffect.Fetch(ReplicaClient replica, Requests.Changes request) ->
-                ReplicaClient.onEnd(replica.storage().call(request), this::reserve);
+            case WatchEffect.AwaitTurn() -> shared.reads.awaitTurn(this);
+            case WatchEffect.Fetch fetch -> {
+                isReading = true;
+                shared.reads.fetch(this, fetch, this::reserve);
+            }
             case WatchEffect.Settle(List<Key> rows) -> {
-                var _ = ChosenGroups.read(shared.keys, rows, shared.deadlineNanos())
-                        .thenAccept(groups -> post(now -> core.settled(groups, now)));
+                isReading = true;
+                shared.reads.settle(rows, shared.deadlineNanos(), groups -> endRead(now -> core.settled(groups, now)));
             }
             case WatchEffect.Release() -> space.release();
             case WatchEffect.Avoid(ReplicaClient replica, Set<PartitionId> partitions) ->
                 shared.poller.avoid(replica, partitions);
             case WatchEffect.StepIn(long delayNanos) -> shared.scheduler.schedule(() -> run(core::step), delayNanos);
-            case WatchEffect.Answer(Result<FeedBatch> result) -> answer.complete(result);
+            case WatchEffect.Answer(Result<FeedBatch> result) -> {
+                answer.complete(result);
+                // The changes must not stay on the heap while a slow client reads them.
+                answer = new CompletableFuture<>();
+            }
         }
     }
 
@@ -123,14 +188,17 @@ public final class Feed implements AutoCloseable {
     /** On the thread that brings the changes, so that none wait for the scheduler without being counted. */
     private void reserve(Outcome<List<FeedPage>> outcome) {
         List<FeedPage> pages = outcome instanceof Outcome.Done<List<FeedPage>>(List<FeedPage> read) ? read : List.of();
-        CompletableFuture<Boolean> reserved = space.reserve(pages.stream()
+        long changeBytes = pages.stream()
                 .flatMap(page -> page.changes().stream())
                 .mapToLong(KeyChange::sizeBytes)
-                .sum());
+                .sum();
+        // A resync comes with a token, however large the backlog is.
+        long leastBytes = pages.stream().anyMatch(FeedPage::isResync) ? ByteBudget.SMALL_BYTES : 0;
+        CompletableFuture<Boolean> reserved = space.reserve(Math.max(changeBytes, leastBytes));
         if (reserved.getNow(false)) {
-            post(now -> core.fetched(outcome, now));
+            endRead(now -> core.fetched(outcome, now));
         } else {
-            post(core::lackedSpace);
+            endRead(core::lackedSpace);
             var _ = reserved.thenAccept(isGranted -> post(now -> core.reserved(isGranted, now)));
         }
     }
@@ -139,8 +207,9 @@ public final class Feed implements AutoCloseable {
     @Override
     public void close() {
         if (closed.compareAndSet(false, true)) {
+            memory.close();
             onClose.accept(this);
-            wake();
+            post(core::wake);
         }
     }
 }

@@ -56,8 +56,12 @@ public final class FeedOperations {
         Watch.Start start = follow.start() instanceof Watch.InGroup group
                 ? new Watch.InGroup(group.name(), userOf(caller, group.name()))
                 : follow.start();
-        return switch (feeds.open(
-                new Watch(rows, start, follow.endsCaughtUp()), follow.sink().space())) {
+        Result<Feed> opened = feeds.open(
+                new Watch(rows, start, follow.endsCaughtUp()), follow.sink().space());
+        if (start instanceof Watch.FromToken from) {
+            from.forget();
+        }
+        return switch (opened) {
             case Result.Done<Feed>(Feed feed) ->
                 new FeedDelivery(feed, follow, caller, feeds.clusterId(), clock).start();
             case Result.Failed<Feed> failed -> Result.refused(failed.failure());

@@ -26,7 +26,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -34,9 +33,6 @@ import java.util.stream.IntStream;
 
 /** Opens the watches of a node. Any thread. */
 public final class Feeds {
-    /** Each watch has its positions, and can hold a small answer that no budget counts. */
-    private static final int MOST_WATCHES = 512;
-
     /** A read of the history looks at its deadline with each heartbeat. */
     private static final long LAST_HEARTBEAT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -44,7 +40,8 @@ public final class Feeds {
 
     private final RequestPorts port;
     private final Feed.Shared shared;
-    private final Semaphore room = new Semaphore(MOST_WATCHES);
+    /** One list for all watches of prefixes. */
+    private volatile List<PartitionId> allPartitions = List.of();
 
     /**
      * @param scheduler runs all watches
@@ -53,7 +50,10 @@ public final class Feeds {
     public Feeds(RequestPorts port, Scheduler scheduler, StrictKeys keys, Consumer<ReplicaClient> onLacksFar) {
         ConsumerGroups groups = new ConsumerGroups(keys, () -> topology().tokens(), port.clock());
         this.port = port;
-        this.shared = new Feed.Shared(port, scheduler, keys, groups, new ClockPoller(port, scheduler, onLacksFar));
+        // Requests have a fifth of the heap, so this is an eighth.
+        WatchMemory memory = new WatchMemory(port.settings().requests().maxBytes() / 8 * 5);
+        ClockPoller poller = new ClockPoller(port, scheduler, memory, onLacksFar);
+        this.shared = new Feed.Shared(port, scheduler, keys, groups, poller, new WatchReads(scheduler, keys), memory);
     }
 
     public ConsumerGroups groups() {
@@ -77,33 +77,41 @@ public final class Feeds {
         }
         Map<PartitionId, FeedPosition> known;
         try {
-            known = watch.start() instanceof Watch.FromToken(String token)
-                    ? topology.tokens().feed(token, watch.hash()).positions()
+            known = watch.start() instanceof Watch.FromToken from
+                    ? topology.tokens().feed(from.token(), watch.hash()).positions()
                     : Map.of();
         } catch (TokenCodec.RefusedException e) {
             return new Result.NotApplied<>(e.failure(SUBJECT));
         }
-        if (!room.tryAcquire()) {
-            return new Result.NotApplied<>(FailureMessages.overloaded(SUBJECT, MOST_WATCHES + " watches"));
+        List<PartitionId> partitions = partitionsOf(watch.filter(), topology);
+        WatchMemory.Part memory = shared.memory().admit(watch, partitions.size(), known.size());
+        if (memory == null) {
+            return new Result.NotApplied<>(
+                    FailureMessages.overloaded(SUBJECT, shared.memory().watches() + " watches"));
         }
-        List<PartitionId> partitions = watch.filter().isExact()
-                ? List.of(topology.partitionOf(new Key(watch.filter().prefix())))
-                : IntStream.range(0, topology.partitioning().partitions())
-                        .mapToObj(PartitionId::new)
-                        .toList();
         return new Result.Done<>(begin(
                 watch,
                 partitions,
                 space,
+                memory,
                 partition -> watch.start() instanceof Watch.FromNow
                         ? Optional.empty()
                         : Optional.of(known.getOrDefault(partition, FeedPosition.BEGINNING))));
+    }
+
+    private List<PartitionId> partitionsOf(FeedFilter filter, Topology topology) {
+        int count = topology.partitioning().partitions();
+        if (allPartitions.size() != count) {
+            allPartitions = IntStream.range(0, count).mapToObj(PartitionId::new).toList();
+        }
+        return filter.isExact() ? List.of(topology.partitionOf(new Key(filter.prefix()))) : allPartitions;
     }
 
     private Feed begin(
             Watch watch,
             List<PartitionId> partitions,
             AnswerSpace space,
+            WatchMemory.Part memory,
             Function<PartitionId, Optional<FeedPosition>> start) {
         long nowNanos = port.clock().monotonicNanos();
         Optional<ConsumerGroups.Candidate> member = watch.start() instanceof Watch.InGroup group
@@ -112,8 +120,7 @@ public final class Feeds {
         FeedProgress progress = new FeedProgress(watch.filter(), shared.poller()::source, nowNanos);
         progress.follow(member.isPresent() ? Set.of() : new LinkedHashSet<>(partitions), start);
         WatchCoordination core = new WatchCoordination(watch, partitions, progress, member, nowNanos);
-        Feed feed = new Feed(shared, core, space, closed -> {
-            room.release();
+        Feed feed = new Feed(shared, core, space, memory, closed -> {
             shared.scheduler().execute(() -> shared.poller().release(closed, partitions));
             member.ifPresent(shared::leave);
         });
@@ -123,7 +130,7 @@ public final class Feeds {
 
     /** Has all watches look at the node now, and not at the next tick. Those of a drained node then end. */
     public void wakeAll() {
-        shared.scheduler().execute(shared.poller()::wakeAll);
+        shared.scheduler().execute(shared.poller().watches()::wakeAll);
     }
 
     /** The id of the cluster, once a watch is open. */

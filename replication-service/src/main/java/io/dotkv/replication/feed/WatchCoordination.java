@@ -40,6 +40,9 @@ import org.jspecify.annotations.Nullable;
  * no space are dropped, and read again when it is granted. With nothing to read it waits to be woken. It looks at its
  * sources last of all before it waits, so it misses no change that it is woken for.
  *
+ * <p>The token of a prefix has some kilobytes. So on a node with many watches heartbeats are rarer, and an idle watch
+ * gets a token only with some of them.
+ *
  * <p>One thread at a time.
  */
 final class WatchCoordination {
@@ -48,6 +51,9 @@ final class WatchCoordination {
 
     private static final int PARTITIONS_AT_ONCE = 64;
     private static final int HEARTBEATS_TO_ASK = 120;
+    private static final int IDLE_TOKENS_PER_SECOND = 1_024;
+    /** Clients rely on a heartbeat every 5 s. */
+    private static final long RAREST_HEARTBEAT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final Watch watch;
     private final List<PartitionId> partitions;
@@ -57,13 +63,29 @@ final class WatchCoordination {
     private List<FeedPage> fetched = List.of();
     private Space space = Space.NONE;
     private boolean isWaiting;
+    private boolean awaitsTurn;
     private long heartbeatNanos;
+    private long idleTokenNanos;
+    /** Whether the consumer has no token yet, or has got changes since the last one. */
+    private boolean needsToken = true;
+
     private boolean wasCaughtUp;
     private int unavailable;
     private long heartbeats;
 
-    /** The times and the cluster at an event. */
-    record Moment(long nanos, long wallMillis, Topology topology) {}
+    /**
+     * The times, the cluster and the load of the node at an event.
+     *
+     * @param watches how many the node has
+     * @param mayRead whether this watch can have a turn
+     */
+    record Moment(
+            long nanos,
+            long wallMillis,
+            Topology topology,
+            int watches,
+            boolean mayRead,
+            AnswerSpace.Backlog backlog) {}
 
     /** What has become of the last reservation. */
     private enum Space {
@@ -92,6 +114,19 @@ final class WatchCoordination {
         this.heartbeatNanos = nowNanos + HEARTBEAT_NANOS;
     }
 
+    FeedFilter filter() {
+        return watch.filter();
+    }
+
+    FeedProgress progress() {
+        return progress;
+    }
+
+    /** Whether it is to be woken by the next clock, even if that has no change of its keys. */
+    boolean awaitsClock() {
+        return isWaiting && !awaitsTurn && space != Space.AWAITED && progress.needsEachClock();
+    }
+
     /** The consumer asks for the next answer, or a pause is over. */
     List<WatchEffect> step(Moment now) {
         List<WatchEffect> effects = new ArrayList<>();
@@ -100,14 +135,16 @@ final class WatchCoordination {
             effects.add(new WatchEffect.Release());
         }
         Optional<WatchEffect> next = decide(now);
-        isWaiting = next.isEmpty();
+        awaitsTurn = next.orElse(null) instanceof WatchEffect.AwaitTurn;
+        isWaiting = next.isEmpty() || awaitsTurn;
         next.ifPresent(effects::add);
         return effects;
     }
 
     /** A source has changed, or time has passed. */
     List<WatchEffect> wake(Moment now) {
-        return isWaiting ? step(now) : List.of();
+        boolean isInVain = awaitsTurn && !now.mayRead && now.nanos - heartbeatNanos < 0;
+        return isWaiting && !isInVain ? step(now) : List.of();
     }
 
     private Optional<WatchEffect> decide(Moment now) {
@@ -123,20 +160,23 @@ final class WatchCoordination {
             return Optional.of(member.renewal());
         }
         List<FeedProgress.Behind> behind = progress.behind();
-        if (isTokenDue(now)) {
+        if (isHeartbeatDue(now)) {
             return Optional.of(answer(List.of(), Map.of(), now));
         } else if (space == Space.AWAITED) {
             return Optional.empty();
         } else if (space == Space.REFUSED) {
             return Optional.of(fail(AnswerSpace.refusal("The watch")));
+        } else if (!behind.isEmpty() && !now.mayRead) {
+            return Optional.of(new WatchEffect.AwaitTurn());
         } else if (space == Space.GRANTED || !behind.isEmpty()) {
             space = Space.HELD;
         }
         return behind.isEmpty() ? Optional.empty() : Optional.of(fetch(behind));
     }
 
-    private boolean isTokenDue(Moment now) {
-        return now.nanos - heartbeatNanos >= 0 || (!wasCaughtUp && hasBegun() && isCaughtUp(now));
+    private boolean isHeartbeatDue(Moment now) {
+        return now.nanos - heartbeatNanos >= 0
+                || (!wasCaughtUp && hasBegun() && now.backlog != AnswerSpace.Backlog.FULL && isCaughtUp(now));
     }
 
     private boolean isCaughtUp(Moment now) {
@@ -147,7 +187,7 @@ final class WatchCoordination {
      * Whether nothing waits that the watch cannot see: on the other side of a cut, or in the share of a dead member.
      */
     private boolean mayEnd(Moment now) {
-        return progress.partitions().stream().allMatch(now.topology::hasMajority)
+        return progress.partitions().allMatch(now.topology::hasMajority)
                 && (member == null || member.knowsOthersAlive());
     }
 
@@ -165,7 +205,7 @@ final class WatchCoordination {
 
     private WatchEffect fetch(List<FeedProgress.Behind> behind) {
         ReplicaClient replica = behind.getFirst().source().replica();
-        asked.clear();
+
         // A storage answers in the order of partitions, and the one that has waited longest must have its turn.
         behind.stream()
                 .filter(each -> each.source().replica().equals(replica)
@@ -194,13 +234,15 @@ final class WatchCoordination {
                     new Failure(Failure.Reason.NO_HISTORY, "The history was not read: " + refusal.detail() + ".")));
         }
         ReplicaClient replica = asked.firstEntry().getValue().source().replica();
-        return List.of(
-                new WatchEffect.Avoid(replica, new TreeSet<>(asked.keySet())), new WatchEffect.StepIn(RETRY_NANOS));
+        Set<PartitionId> failed = new TreeSet<>(asked.keySet());
+        asked.clear();
+        return List.of(new WatchEffect.Avoid(replica, failed), new WatchEffect.StepIn(RETRY_NANOS));
     }
 
     /** The end of a {@link WatchEffect.Fetch} whose changes were dropped. The reservation waits. */
     List<WatchEffect> lackedSpace(Moment now) {
         space = Space.AWAITED;
+        asked.clear();
         return step(now);
     }
 
@@ -230,6 +272,7 @@ final class WatchCoordination {
             }
         }
         fetched = List.of();
+        asked.clear();
         if (!told.isEmpty()) {
             return List.of(answer(told, groups, now));
         }
@@ -247,11 +290,12 @@ final class WatchCoordination {
         Set<PartitionId> behind = new TreeSet<>();
         progress.behind().forEach(each -> behind.add(each.partition()));
         behind.addAll(progress.stalled());
+        needsToken |= !pages.isEmpty();
         // An older token does not know of the snapshot that begins here.
-        Optional<String> token =
-                isTokenDue(now) || heartbeats == 0 || pages.stream().anyMatch(FeedPage::isResync)
-                        ? heartbeat(now)
-                        : Optional.empty();
+        boolean isResync = pages.stream().anyMatch(FeedPage::isResync);
+        Optional<String> token = isHeartbeatDue(now) || heartbeats == 0 || isResync
+                ? heartbeat(now, isResync || isTokenDue(now))
+                : Optional.empty();
         return new WatchEffect.Answer(new Result.Done<>(new FeedBatch(
                 pages,
                 groups,
@@ -262,26 +306,43 @@ final class WatchCoordination {
                 unavailable)));
     }
 
-    /** Brings what a heartbeat says up to date. Returns its token, unless a position is not known yet. */
-    private Optional<String> heartbeat(Moment now) {
-        heartbeatNanos = now.nanos + HEARTBEAT_NANOS;
+    private boolean isTokenDue(Moment now) {
+        boolean isNeeded = needsToken || (!wasCaughtUp && isCaughtUp(now));
+        return watch.filter().isExact()
+                || switch (now.backlog) {
+                    case LOW -> isNeeded || now.nanos - idleTokenNanos >= 0;
+                    case HIGH -> isNeeded;
+                    case FULL -> false;
+                };
+    }
+
+    /** Brings what a heartbeat says up to date. Returns its token, if one is wanted and all positions are known. */
+    private Optional<String> heartbeat(Moment now, boolean withToken) {
+        long idleNanos = HEARTBEAT_NANOS * Math.ceilDiv(now.watches, IDLE_TOKENS_PER_SECOND);
+        heartbeatNanos = now.nanos
+                + (wasCaughtUp ? Math.clamp(idleNanos, HEARTBEAT_NANOS, RAREST_HEARTBEAT_NANOS) : HEARTBEAT_NANOS);
         if (!hasBegun()) {
             unavailable = partitions.size();
             return Optional.empty();
         }
         Predicate<PartitionId> isAvailable = partition ->
                 progress.hasSource(partition) && now.topology.hasEnough(partition, Consistency.DEFAULT, false);
-        wasCaughtUp = isCaughtUp(now);
+        wasCaughtUp = (wasCaughtUp || withToken) && isCaughtUp(now);
         if (++heartbeats % HEARTBEATS_TO_ASK == 0) {
             progress.askAgain();
         }
-        unavailable = (int)
-                progress.partitions().stream().filter(isAvailable.negate()).count();
+        unavailable = (int) progress.partitions().filter(isAvailable.negate()).count();
         progress.currentAt(now.wallMillis, isAvailable);
+        if (!withToken) {
+            return Optional.empty();
+        }
         Bytes generation = member == null ? Bytes.EMPTY : member.nextGeneration();
-        return progress.positions()
+        Optional<String> token = progress.positions()
                 .map(positions ->
                         now.topology.tokens().feed(watch.hash(), new TokenCodec.FeedToken(positions, generation)));
+        needsToken = token.isEmpty();
+        idleTokenNanos = now.nanos + idleNanos;
+        return token;
     }
 
     private static WatchEffect fail(Failure failure) {

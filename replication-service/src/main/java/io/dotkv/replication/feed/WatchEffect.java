@@ -17,6 +17,9 @@ sealed interface WatchEffect {
     /** Read changes from the replica, and reserve the space for them. */
     record Fetch(ReplicaClient replica, Requests.Changes request) implements WatchEffect {}
 
+    /** Wake the watch when it may read. */
+    record AwaitTurn() implements WatchEffect {}
+
     /** Read the chosen state of these rows of strict keys. */
     record Settle(List<Key> rows) implements WatchEffect {}
 

@@ -42,6 +42,7 @@ import io.dotkv.storage.api.feed.KeyChange;
 import io.dotkv.storage.api.strict.Group;
 import io.dotkv.storage.api.strict.KeySpace;
 import io.dotkv.storage.api.strict.TransactionId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,6 +50,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A watch of the only partition of one node, which begins at time 0. */
 class WatchCoordinationTest {
@@ -85,7 +88,7 @@ class WatchCoordinationTest {
     }
 
     private Moment at(long nanos) {
-        return new Moment(nanos, WALL_MILLIS, topology);
+        return new Moment(nanos, WALL_MILLIS, topology, 1, true, AnswerSpace.Backlog.LOW);
     }
 
     private static DotSet events(int count) {
@@ -93,6 +96,7 @@ class WatchCoordinationTest {
     }
 
     private void replicaHas(int count) {
+        core.progress().unsync(ONLY, false);
         sources.put(ONLY, new ClockPoller.Source(replica, events(count), 1));
     }
 
@@ -145,6 +149,29 @@ class WatchCoordinationTest {
         assertThat(core.step(now)).isEmpty();
         assertThat(core.wake(at(HEARTBEAT_NANOS))).isEmpty();
         assertThat(core.wake(at(HEARTBEAT_NANOS + 1))).containsExactly(heartbeat(1, 0));
+    }
+
+    @Test
+    void theTokenOfASyncedWatchFollowsItsSourceWithoutARead() {
+        catchUp();
+        sources.put(ONLY, new ClockPoller.Source(replica, events(9), 1).currentAt(WALL_MILLIS, true));
+
+        assertThat(core.step(now)).isEmpty();
+        assertThat(core.progress().compact()).isZero();
+        assertThat(core.wake(at(HEARTBEAT_NANOS + 1))).containsExactly(heartbeat(9, 0));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1000, LOW, 24, 24", "10000, LOW, 8, 2", "10000, HIGH, 8, 0"})
+    void aBusyNodeSendsFewerHeartbeatsAndIdleTokens(int watches, AnswerSpace.Backlog backlog, int beats, int tokens) {
+        catchUp();
+        List<WatchEffect> all = new ArrayList<>();
+        for (int second = 1; second <= 24; second++) {
+            all.addAll(
+                    core.step(new Moment(second * HEARTBEAT_NANOS + 1, WALL_MILLIS, topology, watches, true, backlog)));
+        }
+
+        assertThat(all).hasSize(beats).filteredOn(heartbeat(1, 0)::equals).hasSize(tokens);
     }
 
     @Test

@@ -39,8 +39,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** When the watches of one node call its storage, and when they learn of a write. On virtual time. */
@@ -217,6 +220,74 @@ class WatchWakeUpTest {
         assertThat(next)
                 .isCompletedWithValueMatching(result -> result instanceof Result.Failed<FeedBatch> failed
                         && failed.failure().reason() == Failure.Reason.STOPPING);
+    }
+
+    private static Result<Feed> open(LocalReplication node, String prefix) {
+        return node.feeds()
+                .open(new Watch(
+                        new FeedFilter(FeedFilter.Mode.STATES, Bytes.utf8(prefix), false), new Watch.FromNow()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"other, 0", "own/7x, 0", "own/7/k, 1", "same/k, 1000"})
+    void aWriteCostsFewCallsHoweverManyWatchesThereAre(String key, int concerned) {
+        LocalReplication node = watchedNode(true);
+        for (int at = 0; at < 1_000; at++) {
+            follow(open(node, "same/").orElseThrow());
+            follow(open(node, "own/" + at + "/").orElseThrow());
+        }
+        time.runFor(SECOND);
+        callsOfWatches = 0;
+
+        var _ = put(node, key);
+        time.runFor(SECOND);
+
+        assertThat(delivered).as("with the watch of all keys").hasSize(concerned + 1);
+        assertThat(callsOfWatches).isLessThan(12);
+    }
+
+    @Test
+    void memoryLimitsTheWatchesAndReturnsWhenOneEnds() {
+        LocalReplication node = watchedNode(true);
+        List<Feed> feeds = Stream.generate(() -> open(node, "k"))
+                .limit(30_000)
+                .takeWhile(Result.Done.class::isInstance)
+                .map(Result::orElseThrow)
+                .toList();
+
+        assertThat(feeds).hasSizeBetween(10_000, 29_999);
+        feeds.getFirst().close();
+        assertThat(open(node, "k")).isInstanceOf(Result.Done.class);
+        assertThat(open(node, "k")).isInstanceOf(Result.NotApplied.class);
+    }
+
+    @Test
+    void watchesThatAreBehindAreEndedWhenTheirPositionsExceedTheMemory() {
+        LocalReplication node = watchedNode(true);
+        List<Feed> feeds = IntStream.range(0, 30_000)
+                .mapToObj(at -> open(node, at / 14 + "/"))
+                .takeWhile(Result.Done.class::isInstance)
+                .map(Result::orElseThrow)
+                .toList();
+        List<Feed> slow = feeds.subList(0, 7_000);
+        slow.forEach(feed -> {
+            var _ = feed.next();
+        });
+        time.runFor(100 * MILLI);
+        for (int at = 0; at < 4_000; at++) {
+            var _ = put(node, at % 500 + "/" + at);
+            time.runFor(11 * MILLI);
+        }
+        time.runFor(SECOND);
+
+        List<CompletableFuture<Result<FeedBatch>>> next =
+                slow.stream().map(feed -> feed.next().toCompletableFuture()).toList();
+        time.runFor(MILLI);
+
+        assertThat(next)
+                .filteredOn(each -> each.join() instanceof Result.Failed<FeedBatch> failed
+                        && failed.failure().reason() == Failure.Reason.OVERLOADED)
+                .hasSizeBetween(1, 1_000);
     }
 
     @Test

@@ -49,6 +49,7 @@ public record FeedGrpcService(Rpcs rpcs) implements BindableService {
     }
 
     private Decoded<?, WatchResponse> watch(WatchRequest request, AnswerStream<WatchResponse> out) {
+        out.keepOneAnswer();
         AnswerSink<WatchAnswer> sink = new AnswerSink<>(
                 out.space(),
                 changes -> out.send(WatchCodec.encode(changes), TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS), UNREAD));

@@ -1,5 +1,6 @@
 package io.dotkv.replication.grpc.stream;
 
+import com.google.protobuf.MessageLite;
 import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.replication.api.AnswerSpace;
 import io.dotkv.replication.api.Failure;
@@ -43,6 +44,11 @@ public final class AnswerStream<T> {
         return space;
     }
 
+    /** Has the transport keep one answer at most, instead of 32 KiB. While the handler of the call runs. */
+    public void keepOneAnswer() {
+        out.setOnReadyThreshold(1);
+    }
+
     /** Whether the client has taken what was sent. */
     public boolean isReady() {
         return out.isReady();
@@ -69,12 +75,18 @@ public final class AnswerStream<T> {
 
     /** The same, and the stream fails unless the client takes the answer in time. */
     public CompletionStage<Boolean> send(T answer, long patienceNanos, Failure unread) {
+        space.sending(answer instanceof MessageLite message ? message.getSerializedSize() : 0);
         CompletableFuture<Boolean> next = send(answer).toCompletableFuture();
         if (!next.isDone()) {
             Scheduler.Cancellable patience = scheduler.schedule(() -> giveUp(unread), patienceNanos);
             var _ = next.thenRun(patience::cancel);
         }
-        return next;
+        return next.thenApply(isTaken -> {
+            if (isTaken) {
+                space.sending(0);
+            }
+            return isTaken;
+        });
     }
 
     /** Sends the last answer. */

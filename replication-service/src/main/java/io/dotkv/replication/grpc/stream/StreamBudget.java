@@ -12,14 +12,15 @@ import java.util.Map;
 import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Limits the bytes of answers that all watches and backups of a node have given to the transport, which keeps them
- * outside of the heap until their clients read. Small answers always pass. A large one waits its turn while the limit
- * is reached, so the limit is exceeded by one answer at most. It is refused when the answers that fill the limit have
- * not moved for five seconds.
+ * outside of the heap until their clients read. Small answers pass, unless thousands of them are unsent. Any other
+ * waits its turn while the limit is reached, so the limit is exceeded by one answer at most. It is refused when the
+ * answers that fill the limit have not moved for five seconds.
  *
  * <p>The last quarter is for streams that are newer than the oldest unsent answer. Clients that have stopped reading
  * open none, so a client that is refused and comes again is served.
@@ -33,6 +34,14 @@ public final class StreamBudget {
     private static final long REVIEW_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long WARNING_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    /** Room for 512 small answers. Tokens of watches may take twice as much again. */
+    static final long BACKLOG_BYTES = 512L * ByteBudget.SMALL_BYTES;
+    /** So much passes for each stream, whatever the backlog is. */
+    private static final int TINY_BYTES = 512;
+    /** Between reviews, a new stream is looked for only behind so many that must wait. */
+    private static final int MOST_SKIPPED = 512;
+
+    private final AtomicLong backlogBytes = new AtomicLong();
     private final ByteBudget unsent;
     private final Clock clock;
     private final Scheduler scheduler;
@@ -68,12 +77,29 @@ public final class StreamBudget {
         private long bytes;
         private long grantedNanos;
         private boolean isClosed;
+        private long unreservedBytes;
+
+        @Override
+        public Backlog backlog() {
+            long all = backlogBytes.get();
+            return all < BACKLOG_BYTES ? Backlog.LOW : all < 3 * BACKLOG_BYTES ? Backlog.HIGH : Backlog.FULL;
+        }
+
+        /** Sets the size of the answer that the transport has. What is not reserved of it adds to the backlog. */
+        void sending(long answerBytes) {
+            synchronized (StreamBudget.this) {
+                long unreserved = isClosed ? 0 : Math.max(0, answerBytes - Math.max(bytes, TINY_BYTES));
+                backlogBytes.addAndGet(unreserved - unreservedBytes);
+                unreservedBytes = unreserved;
+            }
+        }
 
         @Override
         public CompletableFuture<Boolean> reserve(long wanted) {
             Wish wish = new Wish(wanted, new CompletableFuture<>());
             synchronized (StreamBudget.this) {
-                if (isClosed || wanted <= Math.max(bytes, ByteBudget.SMALL_BYTES)) {
+                if (isClosed
+                        || wanted <= Math.max(bytes, backlog() == Backlog.LOW ? ByteBudget.SMALL_BYTES : TINY_BYTES)) {
                     return CompletableFuture.completedFuture(!isClosed);
                 }
                 giveBack();
@@ -95,6 +121,7 @@ public final class StreamBudget {
             Wish wish;
             synchronized (StreamBudget.this) {
                 isClosed = true;
+                sending(0);
                 wish = waiting.remove(this);
             }
             release();
@@ -114,17 +141,18 @@ public final class StreamBudget {
 
     /** Answers the wishes that can be answered, outside of the lock. */
     private void serve() {
-        decide().forEach(Runnable::run);
+        decide(MOST_SKIPPED).forEach(Runnable::run);
     }
 
-    private synchronized List<Runnable> decide() {
+    private synchronized List<Runnable> decide(int mostSkipped) {
         long nowNanos = clock.monotonicNanos();
         long stuckBytes = holding.stream()
                 .takeWhile(share -> nowNanos - share.grantedNanos >= STUCK_NANOS)
                 .mapToLong(share -> share.bytes)
                 .sum();
         List<Runnable> answers = new ArrayList<>();
-        for (var each = waiting.entrySet().iterator(); each.hasNext(); ) {
+        int skipped = 0;
+        for (var each = waiting.entrySet().iterator(); each.hasNext() && skipped < mostSkipped; ) {
             Map.Entry<Share, Wish> next = each.next();
             Share share = next.getKey();
             Wish wish = next.getValue();
@@ -138,6 +166,7 @@ public final class StreamBudget {
             } else if (stuckBytes >= limit) {
                 warn(nowNanos);
             } else {
+                skipped++;
                 continue;
             }
             each.remove();
@@ -160,7 +189,7 @@ public final class StreamBudget {
         synchronized (this) {
             isReviewDue = false;
         }
-        serve();
+        decide(Integer.MAX_VALUE).forEach(Runnable::run);
     }
 
     private void warn(long nowNanos) {

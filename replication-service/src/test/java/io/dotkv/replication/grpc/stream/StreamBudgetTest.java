@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.simulated.SimulatedTime;
+import io.dotkv.replication.api.AnswerSpace;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -45,6 +46,16 @@ class StreamBudgetTest {
         assertThat(answers.subList(3, 5)).extracting(CompletableFuture::join).containsOnly(false);
         assertThat(budget.new Share().reserve(MIB)).isCompletedWithValue(true);
         assertThat(budget.new Share().reserve(MIB)).isNotDone();
+    }
+
+    @Test
+    void smallAnswersNeedSpaceWhileManyAreUnsent() {
+        streams.get(0).sending(StreamBudget.BACKLOG_BYTES + MIB);
+
+        assertThat(streams.get(1).reserve(4_000)).isCompletedWithValue(true);
+        assertThat(budget.heldBytes()).isEqualTo(4_000);
+        streams.get(0).close();
+        assertThat(streams.get(1).backlog()).isEqualTo(AnswerSpace.Backlog.LOW);
     }
 
     @Test
