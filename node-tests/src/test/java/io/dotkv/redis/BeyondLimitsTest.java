@@ -2,6 +2,7 @@ package io.dotkv.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Lists;
 import io.dotkv.launcher.RespClient;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,6 +87,21 @@ class BeyondLimitsTest {
 
         assertThat(lines.stream().map(_ -> String.valueOf(to.read())).toList())
                 .endsWith("OK", "3", "0", "[16498, 16499, last]");
+    }
+
+    @Test
+    void longRepliesKeepTheirItemsAndTheirPlacesInAPipeline() {
+        List<String> all =
+                IntStream.range(0, 4_500).mapToObj(at -> at + "v".repeat(4_000)).toList();
+        Lists.partition(all, 500)
+                .forEach(some -> client.call(
+                        Stream.concat(Stream.of("RPUSH", KEY), some.stream()).toArray()));
+
+        client.write("LRANGE beyond 0 -1\r\nLLEN beyond\r\nLRANGE beyond 1 -1\r\nPING\r\n");
+
+        for (Object expected : List.of(all, 4_500L, all.subList(1, all.size()), "PONG")) {
+            assertThat(expected.equals(client.read())).isTrue();
+        }
     }
 
     @Test

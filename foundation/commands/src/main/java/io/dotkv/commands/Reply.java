@@ -139,6 +139,7 @@ public sealed interface Reply {
         return 32L
                 + switch (reply) {
                     case Bulk(Bytes bytes) -> bytes.length();
+                    case Items(Shape _, PackedItems packed) -> packed.sizeBytes();
                     case Items(Shape _, List<Reply> items) -> weightBytes(items);
                     case Status _, Failed _, Int _, Real _, Nil _ -> 0;
                 };

@@ -45,7 +45,8 @@ record ClientServices(NodeSettings settings, Ports ports, NodeMetrics metrics, S
         Clock clock = ports.clock();
         ByteBudget answers = new ByteBudget(settings.memory().waitingAnswerBytes());
         OperationMetrics measured = metrics.operations();
-        ClientApi api = new ClientWrappers(diagnostics, ports.security(), measured, answers, local::resolve)
+        ByteBudget batches = new ByteBudget(settings.memory().batchBytes());
+        ClientApi api = new ClientWrappers(diagnostics, ports.security(), measured, batches, local::resolve)
                 .around(new LocalClientApi(local, clock));
         StreamBudget streams = new StreamBudget(settings.memory().unsentStreamBytes(), clock, ports.watches());
         metrics.observeUnsentStreams(streams::heldBytes);

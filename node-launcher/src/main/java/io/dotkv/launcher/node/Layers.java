@@ -108,7 +108,11 @@ final class Layers {
         this.exchange =
                 defaults.with(defaults.inFlight().withBytes(settings.memory().exchangeBytes()));
         this.channels = new LayerChannels(ports.channels(), this::self);
-        this.peers = new PeerStorages(ports.channels(), ports::exchange, exchange, settings.eventLoops());
+        this.peers = new PeerStorages(
+                ports.channels(),
+                ports::exchange,
+                defaults.with(defaults.inFlight().withBytes(settings.memory().unsentCallBytes())),
+                settings.eventLoops());
         this.diagnostics = new Diagnostics(
                 settings.name().name(), settings.live(), ports.clock(), peers::channelOf, this::clusterId);
         assembly.onClose(diagnostics::close);

@@ -20,13 +20,13 @@ final class LiveOptions {
     @Option(
             names = "--max-requests",
             paramLabel = "COUNT",
-            description = "Requests that the node coordinates at once; more are refused. Default: ${DEFAULT-VALUE}.")
+            description = "Requests that the node coordinates at once; more wait. Default: ${DEFAULT-VALUE}.")
     private int maxRequests = 10_000;
 
     @Option(
             names = "--max-scans",
             paramLabel = "COUNT",
-            description = "Scans that the node coordinates at once; more are refused. Default: ${DEFAULT-VALUE}.")
+            description = "Scans that the node coordinates at once; more wait. Default: ${DEFAULT-VALUE}.")
     private int maxScans = 16;
 
     @Option(

@@ -146,6 +146,7 @@ record NodeSettings(
                 .withLeafBytes(maxKeyBytes())
                 .withValueBytes(requests.maxValueBytes());
         return usual.with(new StorageSettings.Threads(usual.threads().shards(), memory.readers(cores)))
+                .withUncommittedBytes(memory.uncommittedBytes())
                 .with(usual.replicas()
                         .withKeyLimits(limits)
                         .with(storage.retention())
@@ -191,7 +192,9 @@ record NodeSettings(
         ReplicationSettings defaults = ReplicationSettings.DEFAULTS;
         return defaults.with(scrub)
                 .with(layout.moves())
-                .with(defaults.requests().withMaxBytes(memory.requestBytes(), memory.scanBytes()))
+                .with(defaults.requests()
+                        .withMaxBytes(memory.requestBytes(), memory.scanBytes())
+                        .withWatchBytes(memory.watchBytes()))
                 .with(defaults.calls().withMaxBytes(memory.replicaCallBytes()));
     }
 

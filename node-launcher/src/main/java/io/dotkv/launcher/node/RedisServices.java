@@ -97,11 +97,7 @@ final class RedisServices {
         KeyspaceEvents events = new KeyspaceEvents(layers.bus());
         WaitingLines lines = new WaitingLines(new KeyWakeups(layers.bus(), ports.watches()));
         DatabaseSettings ofDatabases = new DatabaseSettings(
-                choice.level(),
-                limits.defaultDeadline().toNanos(),
-                limits.maxValueBytes(),
-                settings.memory().commandBytes(),
-                register);
+                choice.level(), limits.defaultDeadline().toNanos(), limits.maxValueBytes(), server.memory(), register);
         Databases.Listeners listeners = new Databases.Listeners(events.listener(commands), lines);
         Databases databases = new Databases(api, ports.clock(), ports.random(), ofDatabases, listeners);
         databases.home(Objects.requireNonNull(layers.replication()).home());
@@ -123,11 +119,7 @@ final class RedisServices {
         LocalStorage storage = layers.storage();
         Sessions sessions = new Sessions(
                 databases, commands, observation, scripts, number -> storage != null && storage.isFull(number));
-        this.port = new RedisPort(
-                sessions,
-                api,
-                ports.security(),
-                new RedisPort.Room(databases.room(), server.unsentAnswers(), SpoolSpace.in(settings.data())));
+        this.port = new RedisPort(sessions, api, ports.security(), SpoolSpace.in(settings.data()));
         ScriptCommands lua = ScriptCommands.addTo(
                 commands, ScriptLimits.of(settings.memory().scriptBytes()), scripts, choice.runsScripts());
         CommandHome home = Objects.requireNonNull(layers.replication()).home();

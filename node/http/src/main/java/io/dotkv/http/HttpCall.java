@@ -8,6 +8,7 @@ import io.dotkv.http.route.ApiRequest;
 import io.dotkv.http.route.ApiRoute;
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.server.GuardedMethods;
+import io.dotkv.server.connection.CallRoom;
 import io.dotkv.server.connection.OpenConnection;
 import io.dotkv.server.http.HttpExchange;
 import io.dotkv.server.limits.IncomingRequests;
@@ -26,6 +27,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpUtil;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -58,6 +60,7 @@ final class HttpCall<Q extends Message, R extends Message> extends ServerCall<Q,
     private final ServerStreamTracer incoming;
     private final Context.CancellableContext context;
     private final ByteBudget.Share unsent;
+    private final CallRoom room;
     private final @Nullable EventStream events;
     private ServerCall.Listener<Q> handler = new ServerCall.Listener<>() {};
     private volatile @Nullable R answer;
@@ -76,6 +79,7 @@ final class HttpCall<Q extends Message, R extends Message> extends ServerCall<Q,
         this.target = RequestTarget.parse(exchange.request().uri());
         this.incoming = methods.incoming().newServerStreamTracer(route.rpc().getFullMethodName(), headers);
         this.unsent = methods.unsent().new Share();
+        this.room = new CallRoom(exchange.connection(), methods.requests());
         this.events = route.streams()
                 ? new EventStream(exchange, methods.unsent(), () -> tell(handler::onReady), this::refuse)
                 : null;
@@ -102,8 +106,26 @@ final class HttpCall<Q extends Message, R extends Message> extends ServerCall<Q,
         });
         proceed(() -> {
             body.checkHeaders();
-            exchange.acceptBody();
+            admitBody(HttpUtil.getContentLength(exchange.request(), 0L));
         });
+    }
+
+    private void admitBody(long length) {
+        if (length <= CallRoom.FREE_BYTES
+                || events != null
+                || !exchange.connection().isTrusted()) {
+            exchange.acceptBody();
+            return;
+        }
+        exchange.pauseBody();
+        room.reserve(
+                length,
+                () -> proceed(() -> {
+                    if (!hasRequest) {
+                        room.awaitClient(0);
+                    }
+                    exchange.acceptBody();
+                }));
     }
 
     private void onDeadline(Context ended) {
@@ -123,6 +145,7 @@ final class HttpCall<Q extends Message, R extends Message> extends ServerCall<Q,
     @Override
     public void onBody(ByteBuf piece) {
         proceed(() -> {
+            room.received(false);
             body.add(piece);
             incoming.inboundWireSize(piece.readableBytes());
         });
@@ -137,6 +160,7 @@ final class HttpCall<Q extends Message, R extends Message> extends ServerCall<Q,
                             new ApiRequest(target, exchange.request().headers(), body.take()));
                     incoming.inboundMessageRead(0, 0, 0);
                     hasRequest = true;
+                    room.received(true);
                     handler.onMessage(request);
                     handler.onHalfClose();
                 }));
@@ -156,6 +180,7 @@ final class HttpCall<Q extends Message, R extends Message> extends ServerCall<Q,
         hasEnded = true;
         isCancelled |= !isSent;
         unsent.release();
+        room.release();
         incoming.streamClosed(Status.OK);
         tell(isCancelled ? handler::onCancel : handler::onComplete);
         context.cancel(null);

@@ -14,6 +14,7 @@ import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.ClientMemory;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.simulated.SimulatedTime;
@@ -303,7 +304,8 @@ public final class SimulatedRedis implements AutoCloseable {
                 api,
                 time,
                 new SeededRandom(node),
-                new DatabaseSettings(Consistency.QUORUM, 5 * SECOND, 1 << 20, Long.MAX_VALUE, new Agreed()),
+                new DatabaseSettings(
+                        Consistency.QUORUM, 5 * SECOND, 1 << 20, new ClientMemory(1L << 40, 1L << 40), new Agreed()),
                 Databases.Listeners.of(lines)));
         sessions.databases().home(replicas.layer(node).home());
         UnconfirmedPops pops = null;

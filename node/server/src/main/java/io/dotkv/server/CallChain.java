@@ -1,6 +1,7 @@
 package io.dotkv.server;
 
 import io.dotkv.kernel.ByteBudget;
+import io.dotkv.kernel.MemoryAccount;
 import io.dotkv.proto.backup.v1.BackupServiceGrpc;
 import io.dotkv.proto.collection.v1.CollectionServiceGrpc;
 import io.dotkv.proto.feed.v1.FeedServiceGrpc;
@@ -32,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>for clients {@link HeldCalls} and {@link ReflectingClients}, for nodes {@link PeerCalls};
  *   <li>the {@link IdentityCheck};
  *   <li>for nodes tracing; the client API has wrappers of its own;
- *   <li>those of the service alone.
+ *   <li>those of the service alone;
+ *   <li>for clients {@link LargeAnswers}.
  * </ol>
  */
 public final class CallChain {
@@ -49,10 +51,18 @@ public final class CallChain {
     private final ParsedRequests parsed;
     private final Guard guard;
     private final HeldCalls held;
+    private final LargeAnswers answers;
     private final ReflectingClients reflecting = new ReflectingClients();
     private final CallObservers observers;
 
-    CallChain(ServerSettings settings, Guard guard, HeldCalls held, CallObservers observers, ByteBudget unsent) {
+    CallChain(
+            ServerSettings settings,
+            Guard guard,
+            HeldCalls held,
+            CallObservers observers,
+            ByteBudget unsent,
+            MemoryAccount replies) {
+        this.answers = new LargeAnswers(replies);
         this.compression = settings.compression();
         this.parsed = new ParsedRequests(unsent, guard);
         this.guard = guard;
@@ -76,13 +86,21 @@ public final class CallChain {
             chain.addAll(observers.tracing());
         }
 
-        chain.addAll(layer.own());
+        chain.addAll(innermost(layer));
         return guarded(layer.service(), chain);
     }
 
-    /** For calls that are made inside the process. They pass only the guard, and the interceptors of the service. */
+    /** For calls that are made inside the process. They pass only the guard, and the last two steps. */
     ServerServiceDefinition inProcess(LayerService layer) {
-        return guard.guard(ServerInterceptors.interceptForward(layer.service(), layer.own()));
+        return guard.guard(ServerInterceptors.interceptForward(layer.service(), innermost(layer)));
+    }
+
+    private List<ServerInterceptor> innermost(LayerService layer) {
+        List<ServerInterceptor> chain = new ArrayList<>(layer.own());
+        if (isForClients(layer.name())) {
+            chain.add(answers);
+        }
+        return chain;
     }
 
     /** For a service that belongs to no layer, such as health. */

@@ -1,12 +1,15 @@
 package io.dotkv.server;
 
 import io.dotkv.kernel.ByteBudget;
+import io.dotkv.kernel.ClientMemory;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.system.SystemClock;
 import io.dotkv.server.connection.ConnectionGate;
 import io.dotkv.server.connection.Connections;
 import io.dotkv.server.connection.FileLimits;
 import io.dotkv.server.connection.SidePort;
+import io.dotkv.server.connection.StreamWindows;
+import io.dotkv.server.connection.StreamWindows.Inflow;
 import io.dotkv.server.connection.TurnedAway;
 import io.dotkv.server.http.HealthRoute;
 import io.dotkv.server.http.HttpResponder;
@@ -18,6 +21,7 @@ import io.dotkv.server.pause.HeldCalls;
 import io.dotkv.server.pause.ProcessPauses;
 import io.dotkv.server.pause.WatchedConnections;
 import io.grpc.BindableService;
+import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.NettyServerBuilder;
@@ -27,9 +31,12 @@ import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.ServerChannel;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.util.AsciiString;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
@@ -52,7 +59,6 @@ public final class NodeServer {
     static final int MAX_MESSAGE_BYTES = 64 << 20;
 
     private static final int MAX_METADATA_BYTES = 16 << 10;
-    private static final int STREAM_WINDOW_BYTES = 1 << 20;
 
     /** A client that pings more often has its connection closed. */
     private static final int PINGS_EVERY_SECONDS = 1;
@@ -69,10 +75,11 @@ public final class NodeServer {
     private final ConnectionGate gate;
     private final GuardedMethods methods;
     private final EventLoops loops;
-    private final ByteBudget unsent;
+    private final ClientMemory ofClients;
+    private final Map<AsciiString, Inflow> inflows;
     private final Clock clock = new SystemClock();
     private final ProcessPauses pauses = new ProcessPauses(clock.elapsedNanos());
-    private final WatchedConnections watched = new WatchedConnections(pauses, clock);
+    private final WatchedConnections watched = new WatchedConnections(pauses, clock, this::controlFlow);
     private final Heartbeat heartbeat = new Heartbeat(pauses, clock, watched::checkAll);
     private final List<String> names;
     private final Server server;
@@ -87,7 +94,9 @@ public final class NodeServer {
         MemoryPlan memory = settings.memory();
         this.loops = loops;
         this.gate = newGate(guard, memory, loops.workers());
-        this.unsent = new ByteBudget(memory.unsentAnswerBytes());
+        this.ofClients = new ClientMemory(memory.clientRequestBytes(), memory.clientReplyBytes());
+        this.inflows = inflowsOf(services);
+        ByteBudget unsent = new ByteBudget(memory.unsentAnswerBytes());
         this.names = services.stream().map(LayerService::name).toList();
         IncomingRequests incoming = new IncomingRequests(memory.incomingBytes());
         NettyServerBuilder builder = NettyServerBuilder.forAddress(settings.address())
@@ -99,7 +108,7 @@ public final class NodeServer {
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES)
                 .maxInboundMetadataSize(MAX_METADATA_BYTES)
                 .maxConcurrentCallsPerConnection(MAX_CALLS_PER_CONNECTION)
-                .initialFlowControlWindow(STREAM_WINDOW_BYTES)
+                .flowControlWindow(StreamWindows.FIRST_BYTES)
                 .permitKeepAliveTime(PINGS_EVERY_SECONDS, TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true)
                 .maxConnectionIdle(IDLE_MINUTES, TimeUnit.MINUTES)
@@ -107,7 +116,8 @@ public final class NodeServer {
                 .maxRstFramesPerWindow(2 * MAX_CALLS_PER_CONNECTION, RESET_WINDOW_SECONDS)
                 .addStreamTracerFactory(incoming);
         observers.tracers().forEach(builder::addStreamTracerFactory);
-        CallChain chain = new CallChain(settings, guard, new HeldCalls(watched), observers, unsent);
+        CallChain chain =
+                new CallChain(settings, guard, new HeldCalls(watched), observers, unsent, ofClients.replies());
         Stream.of(
                         health.getHealthService(),
                         ProtoReflectionServiceV1.newInstance(),
@@ -125,9 +135,30 @@ public final class NodeServer {
                         .collect(Collectors.toUnmodifiableMap(
                                 method -> method.getMethodDescriptor().getFullMethodName(), method -> method)),
                 incoming,
-                unsent);
+                unsent,
+                ofClients.requests());
         names.forEach(name -> health.setStatus(name, ServingStatus.SERVING));
         setServing(false);
+    }
+
+    private static Map<AsciiString, Inflow> inflowsOf(List<LayerService> services) {
+        return services.stream()
+                .flatMap(layer -> layer.service().bindService().getServiceDescriptor().getMethods().stream())
+                .collect(Collectors.toUnmodifiableMap(
+                        method -> AsciiString.of("/" + method.getFullMethodName()), NodeServer::inflowOf));
+    }
+
+    private static Inflow inflowOf(MethodDescriptor<?, ?> method) {
+        boolean isSingle = method.getType().clientSendsOneMessage();
+        if (CallChain.isForClients(method.getServiceName())) {
+            // A watch would keep its reservation for as long as it lasts.
+            return isSingle && method.getType().serverSendsOneMessage() ? Inflow.CLIENT_CALL : Inflow.CLIENT_STREAM;
+        }
+        return isSingle ? Inflow.PEER_CALL : Inflow.PEER_STREAM;
+    }
+
+    private void controlFlow(Http2ConnectionHandler http2) {
+        http2.decoder().frameListener(new StreamWindows(http2, inflows, ofClients.requests()));
     }
 
     @SuppressWarnings("deprecation") // BloomRPC and older grpcurl know only v1alpha.
@@ -180,9 +211,9 @@ public final class NodeServer {
         return serving;
     }
 
-    /** Counts the answers of all protocols that have not gone out. */
-    public ByteBudget unsentAnswers() {
-        return unsent;
+    /** What the clients of all protocols share. */
+    public ClientMemory memory() {
+        return ofClients;
     }
 
     /** How many connections were refused for being over a limit. */

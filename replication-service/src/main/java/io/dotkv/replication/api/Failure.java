@@ -109,6 +109,9 @@ public record Failure(Reason reason, String message, Detail detail) {
     /** A strict key, or the keys with its hash tag, has no room for the receipt of another request id. */
     public record TooManyIds() implements Detail {}
 
+    /** A command can be sent again when so many bytes are reserved for its reply. */
+    public record NeedsRoom(long bytes) implements Detail {}
+
     public record Violations(List<Violation> fields) implements Detail {}
 
     public record Violation(String field, String description) {}

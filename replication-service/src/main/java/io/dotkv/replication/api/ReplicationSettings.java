@@ -28,14 +28,22 @@ public record ReplicationSettings(
     /**
      * How much is coordinated at once.
      *
-     * @param max how many requests; more are shed. Each costs about a kilobyte beside its value
+     * @param max how many requests; more wait. Each costs about a kilobyte beside its value
      * @param maxBytes how many bytes of keys and values they may hold together
      * @param maxScans how many scans
      * @param maxScanBytes how many bytes the scans may hold together
      * @param pageBytes about how many bytes of keys and values a page of a scan has at most
      * @param maxRepairs how many read repairs are under way at once; more are dropped and counted
+     * @param watchBytes what the watches may hold beside their answers
      */
-    public record Requests(int max, long maxBytes, int maxScans, long maxScanBytes, long pageBytes, int maxRepairs) {
+    public record Requests(
+            int max, long maxBytes, int maxScans, long maxScanBytes, long pageBytes, int maxRepairs, long watchBytes) {
+
+        /** Gives the watches the same proportion as on a node. */
+        public Requests(int max, long maxBytes, int maxScans, long maxScanBytes, long pageBytes, int maxRepairs) {
+            this(max, maxBytes, maxScans, maxScanBytes, pageBytes, maxRepairs, maxBytes / 8 * 5);
+        }
+
         public Requests {
             if (max < 1 || maxBytes < 1 || maxScans < 1 || maxScanBytes < 1 || pageBytes < 1 || maxRepairs < 0) {
                 throw new IllegalArgumentException("the limits of requests are 1 or more");
@@ -44,6 +52,10 @@ public record ReplicationSettings(
 
         public Requests withMaxBytes(long bytes, long scanBytes) {
             return new Requests(max, bytes, maxScans, scanBytes, pageBytes, maxRepairs);
+        }
+
+        public Requests withWatchBytes(long bytes) {
+            return new Requests(max, maxBytes, maxScans, maxScanBytes, pageBytes, maxRepairs, bytes);
         }
     }
 

@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * @param isRetry whether the client has said that it has sent the id before
  * @param epochs collects the epochs of a program; null if the commands rely on no earlier ones
  * @param needsDeltas whether the result of each change must have its {@linkplain Executed#delta delta}
+ * @param maxReplyBytes the memory that the caller has reserved for the replies. A command with a larger reply may fail
+ *     with {@link Failure.NeedsRoom}, and no later write has then begun
  */
 public record RunCommands(
         List<? extends KeyRequest> requests,
@@ -43,13 +45,42 @@ public record RunCommands(
         boolean isRetry,
         long deadlineNanos,
         @Nullable ProgramEpochs epochs,
-        boolean needsDeltas)
+        boolean needsDeltas,
+        long maxReplyBytes)
         implements Operation<List<Result<Executed>>> {
 
     public static final long LATCH_MILLIS = Requests.Execute.LATCH_MILLIS;
 
     /** The most commands of one operation. */
     public static final int MAX_COMMANDS = 256;
+
+    /** For a caller that has reserved nothing for the replies. */
+    public RunCommands(
+            List<? extends KeyRequest> requests,
+            Consistency level,
+            CommandId id,
+            long holder,
+            long instantMillis,
+            @Nullable StagedWrites staged,
+            boolean mayBeRetry,
+            boolean isRetry,
+            long deadlineNanos,
+            @Nullable ProgramEpochs epochs,
+            boolean needsDeltas) {
+        this(
+                requests,
+                level,
+                id,
+                holder,
+                instantMillis,
+                staged,
+                mayBeRetry,
+                isRetry,
+                deadlineNanos,
+                epochs,
+                needsDeltas,
+                Long.MAX_VALUE);
+    }
 
     public RunCommands(
             List<? extends KeyRequest> requests,
@@ -86,7 +117,8 @@ public record RunCommands(
                 isRetry,
                 deadlineNanos,
                 epochs,
-                needsDeltas);
+                needsDeltas,
+                maxReplyBytes);
     }
 
     public RunCommands retry(boolean marked) {
@@ -99,6 +131,23 @@ public record RunCommands(
                 staged,
                 mayBeRetry,
                 marked,
+                deadlineNanos,
+                epochs,
+                needsDeltas,
+                maxReplyBytes);
+    }
+
+    /** A copy in which no command fails for the size of its reply. */
+    public RunCommands withAnyReplies() {
+        return new RunCommands(
+                requests,
+                level,
+                id,
+                holder,
+                instantMillis,
+                staged,
+                mayBeRetry,
+                isRetry,
                 deadlineNanos,
                 epochs,
                 needsDeltas);
@@ -130,7 +179,8 @@ public record RunCommands(
     public static @Nullable Result<?> summaryOf(@Nullable Result<?> result) {
         if (result instanceof Result.Done<?>(List<?> parts)) {
             for (Object part : parts) {
-                if (part instanceof Result.Failed<?> failed) {
+                if (part instanceof Result.Failed<?> failed
+                        && !(failed.failure().detail() instanceof Failure.NeedsRoom)) {
                     return failed;
                 }
             }

@@ -355,7 +355,10 @@ final class CommandCoordination {
                         && route.doubtful() == 0
                         && (hasFailed
                                 || !keysOfLong.isEmpty()
-                                || replyBytes > CALL_BYTES
+                                || replyBytes
+                                        >= Math.min(
+                                                CALL_BYTES + 1,
+                                                sequence.operation().maxReplyBytes())
                                 || nowNanos - beginsUntilNanos > 0));
     }
 

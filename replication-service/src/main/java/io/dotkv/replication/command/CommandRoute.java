@@ -104,7 +104,10 @@ final class CommandRoute {
 
     Next refused(NodeId node, Refusal refusal) {
         return switch (refusal.reason()) {
-            case OVERLOADED -> refusal.cause() == Refusal.Cause.STORAGE_FULL ? Next.GIVE_UP : Next.AFTER_PAUSE;
+            case OVERLOADED ->
+                refusal.cause() == Refusal.Cause.STORAGE_FULL || refusal.cause() == Refusal.Cause.REPLY_TOO_LARGE
+                        ? Next.GIVE_UP
+                        : Next.AFTER_PAUSE;
             case STALE_PLACEMENT, UNREACHABLE -> Next.AFTER_PAUSE;
             case NOT_A_REPLICA,
                     NOT_A_FALLBACK,

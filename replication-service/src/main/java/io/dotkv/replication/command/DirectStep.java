@@ -10,11 +10,13 @@ import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.api.StagedWrites;
 import io.dotkv.replication.coordinate.RequestPorts;
 import io.dotkv.replication.coordinate.Timers;
+import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.HomeEpoch;
 import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Requests.Execute.Durability;
 import io.dotkv.storage.api.Requests.Execute.Mode;
@@ -75,7 +77,10 @@ final class DirectStep extends Timers.Alarm {
                                 .withIf(isBatched && targets.allowsFolding(operation), Option.FOLDS)
                                 .withIf(targets.isLocal(), Option.LOCAL)
                                 .withIf(!targets.isSingleNode(), Option.MAY_LACK_EXPIRY),
-                        operation.deadlineNanos()),
+                        operation.deadlineNanos(),
+                        null,
+                        null,
+                        operation.maxReplyBytes()),
                 outcome -> step.confirm(outcome, epoch, targets));
         step.watchDeadline();
         return step.result;
@@ -117,7 +122,9 @@ final class DirectStep extends Timers.Alarm {
             answered(outcome);
             return;
         }
-        long replyBytes = operation.holder() == 0 ? executions.getFirst().replyBytes() : 0;
+        long replyBytes = operation.holder() == 0 && operation.maxReplyBytes() == Long.MAX_VALUE
+                ? executions.getFirst().replyBytes()
+                : 0;
         if (replyBytes > CommandCoordination.LARGE_REPLY_BYTES && !holdReply(replyBytes)) {
             if (end()) {
                 fail(CommandCoordination.tooManyReplies(
@@ -151,6 +158,10 @@ final class DirectStep extends Timers.Alarm {
             case Outcome.Unknown<List<Execution>> _
             when operation.holder() != 0 ->
                 fail(Failure.Reason.REFUSED_BY_REPLICAS, " was not done (" + outcome.trouble() + ").");
+            case Outcome.Refused<List<Execution>>(Refusal refusal)
+            when refusal.cause() == Refusal.Cause.REPLY_TOO_LARGE ->
+                fail(FailureMessages.refused(
+                        CommandCoordination.subjectOf(operation.requests().getFirst()), own.node(), refusal));
             case Outcome.Refused<List<Execution>> _, Outcome.Unknown<List<Execution>> _ -> {
                 var _ = otherwise.run(new CommandSequence(operation, 1)).thenAccept(result::complete);
             }

@@ -24,6 +24,7 @@ import io.dotkv.replication.coordinate.PendingSpread;
 import io.dotkv.replication.coordinate.RequestPorts;
 import io.dotkv.replication.coordinate.RunningCoordination;
 import io.dotkv.replication.coordinate.SpreadRequest;
+import io.dotkv.replication.coordinate.WaitingRequest;
 import io.dotkv.replication.route.CallTickets;
 import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.replication.route.ReplicaClient;
@@ -139,11 +140,21 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
                 && !(operation.isFollowUp()
                         && port.topology().get() != null
                         && port.admission().enterFollowUp(bytes))) {
-            return Result.refused(refusal.apply(
-                    CommandCoordination.subjectOf(operation.requests().get(0))));
+            long sizeBytes = bytes;
+            return WaitingRequest.after(
+                    refusal.apply(
+                            CommandCoordination.subjectOf(operation.requests().getFirst())),
+                    port,
+                    sizeBytes,
+                    operation.deadlineNanos(),
+                    () -> admitted(sequence, targetsAt.apply(operation.level()), sizeBytes, port, strays));
         }
+        return admitted(sequence, targetsAt.apply(operation.level()), bytes, port, strays);
+    }
+
+    private static CompletionStage<Result<List<Result<Executed>>>> admitted(
+            CommandSequence sequence, TopologyTargets targets, long bytes, RequestPorts port, StrayLatches strays) {
         long nowNanos = port.clock().monotonicNanos();
-        TopologyTargets targets = targetsAt.apply(operation.level());
         PendingCommands pending = new PendingCommands(sequence, targets, bytes, port, strays);
         pending.decide(() -> pending.coordination.proceed(targets, nowNanos));
         // A read from memory is answered by now. Other operations need a timer, which calls ring() to check the
@@ -298,7 +309,8 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
                 CommandPath.deliveryOf(sequence, call, targets) == CommandPath.Delivery.EARLY
                         ? staged -> spreadEarly(call, staged)
                         : null,
-                ticket);
+                ticket,
+                maxReplyBytes(call));
         if (operation.holder() != 0 && !targets.isSingleNode()) {
             releaseStrays(request, call.node());
         }
@@ -318,6 +330,11 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
                 take(call, request, outcome);
             }
         });
+    }
+
+    /** A command that may have run already must not be refused for its reply. */
+    private long maxReplyBytes(CommandEffect.Execute call) {
+        return call.mode().mayBeRetry() ? Long.MAX_VALUE : operation.maxReplyBytes();
     }
 
     private void take(CommandEffect.Execute call, Requests.Execute request, Outcome<List<Execution>> outcome) {
@@ -472,7 +489,10 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
         return moreBytes == 0 || hold(moreBytes);
     }
 
-    /** Reserves memory for large replies. Without room, that of a read is dropped, unless it belongs to a program. */
+    /**
+     * Reserves memory for large replies if the caller has not. Without room, that of a read is dropped, unless it
+     * belongs to a program.
+     */
     private List<Execution> withinRoom(Requests.Execute request, List<Execution> executions) {
         if (targets.isSingleNode() || operation.epochs() != null) {
             return executions;
@@ -480,7 +500,9 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
         List<Execution> kept = executions;
         for (int at = 0; at < executions.size(); at++) {
             long bytes = executions.get(at).replyBytes();
-            if (bytes > CommandCoordination.LARGE_REPLY_BYTES
+            boolean isReserved = request.maxReplyBytes() != Long.MAX_VALUE && bytes <= request.maxReplyBytes();
+            if (!isReserved
+                    && bytes > CommandCoordination.LARGE_REPLY_BYTES
                     && !holdReply(bytes)
                     && !request.requests().get(at).writes()) {
                 kept = new ArrayList<>(kept);

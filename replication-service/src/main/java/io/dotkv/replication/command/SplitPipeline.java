@@ -44,7 +44,9 @@ final class SplitPipeline {
      *     commands are not begun
      */
     SplitPipeline(RunCommands operation, List<CommandPath.Place> homes, SequenceRunner runner, Clock clock) {
-        this.operation = operation;
+        // A command cannot be sent again once a later write may have run at another home.
+        this.operation =
+                operation.requests().stream().anyMatch(KeyRequest::writes) ? operation.withAnyReplies() : operation;
         this.homes = homes;
         this.runner = runner;
         this.clock = clock;

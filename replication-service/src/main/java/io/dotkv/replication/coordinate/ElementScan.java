@@ -16,6 +16,7 @@ import io.dotkv.replication.route.KeyText;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.RowPage;
 import io.dotkv.storage.api.ScanMode;
@@ -68,7 +69,7 @@ record ElementScan(Topology topology, ElementRows rows, JoinedRow owner, LiveEle
                 .map(replica -> fetch(replica, request))
                 .toList();
         if (calls.size() < owner.answeredBy().size()) {
-            return Result.refused(unavailable("a replica has left"));
+            return Result.refused(unavailable(false, "a replica has left"));
         }
         ScanMerge merge = new ScanMerge(topology.partitioning(), Comparator.naturalOrder());
         CompletionStage<Result<Boolean>> merged = Result.done(true);
@@ -87,10 +88,12 @@ record ElementScan(Topology topology, ElementRows rows, JoinedRow owner, LiveEle
         CompletableFuture<Result<RowPage>> page = new CompletableFuture<>();
         ReplicaClient.onEnd(replica.storage().call(request), outcome -> {
             topology.saw(outcome);
+            boolean isBusy = outcome instanceof Outcome.Refused<RowPage>(Refusal refusal)
+                    && refusal.reason() == Refusal.Reason.OVERLOADED;
             page.complete(
                     outcome instanceof Outcome.Done<RowPage>(RowPage found)
                             ? new Result.Done<>(found)
-                            : new Result.NotApplied<>(unavailable(replica.node() + ": " + outcome.trouble())));
+                            : new Result.NotApplied<>(unavailable(isBusy, replica.node() + ": " + outcome.trouble())));
         });
         return page;
     }
@@ -113,9 +116,9 @@ record ElementScan(Topology topology, ElementRows rows, JoinedRow owner, LiveEle
         return new ElementPage(leaves, stored, last);
     }
 
-    private Failure unavailable(String why) {
+    private Failure unavailable(boolean isBusy, String why) {
         return new Failure(
-                Failure.Reason.TOO_FEW_REPLICAS,
+                isBusy ? Failure.Reason.OVERLOADED : Failure.Reason.TOO_FEW_REPLICAS,
                 "The elements of key " + KeyText.of(rows.owner()) + " were not read: " + why + ". Retry.");
     }
 }

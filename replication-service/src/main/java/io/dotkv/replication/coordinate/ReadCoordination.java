@@ -62,6 +62,7 @@ final class ReadCoordination {
     private int nextToAsk;
     private int unanswered;
     private boolean finished;
+    private boolean hasMetOverload;
 
     /**
      * @param session what the answer has to reflect
@@ -97,7 +98,10 @@ final class ReadCoordination {
         unanswered--;
         return switch (outcome) {
             case Outcome.Done<Row>(Row row) -> took(replica, row);
-            case Outcome.Refused<Row>(Refusal refusal) -> lost(replica, refusal.detail());
+            case Outcome.Refused<Row>(Refusal refusal) -> {
+                hasMetOverload |= refusal.reason() == Refusal.Reason.OVERLOADED;
+                yield lost(replica, refusal.detail());
+            }
             case Outcome.Unknown<Row>(String reason) -> lost(replica, reason);
         };
     }
@@ -276,8 +280,9 @@ final class ReadCoordination {
             return List.of();
         }
         if (canNoLongerSucceed()) {
-            return fail(FailureMessages.readFailed(
-                    subject(), candidates, answers, candidates.nodes().get(replica) + ": " + reason));
+            Failure failure = FailureMessages.readFailed(
+                    subject(), candidates, answers, candidates.nodes().get(replica) + ": " + reason);
+            return fail(hasMetOverload ? new Failure(Failure.Reason.OVERLOADED, failure.message()) : failure);
         }
         List<ReadEffect> effects = new ArrayList<>(1);
         askAnother(effects);

@@ -1,18 +1,25 @@
 package io.dotkv.replication.coordinate;
 
 import io.dotkv.kernel.ByteBudget;
+import java.util.LinkedHashSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Admits requests up to a limit on their number and bytes, and refuses the others. A request that is admitted leaves
- * when it is answered, and is done when the last of its calls to storages has ended, which may be later: a replica that
- * hangs must not keep out requests that the others can answer.
+ * Admits requests up to a limit on their number and bytes, and lets others wait in line. Small requests may exceed the
+ * bytes by an eighth, and pass the line. A request that is admitted leaves when it is answered, and is done when the
+ * last of its calls to storages has ended, which may be later: a replica that hangs must not keep out requests that the
+ * others can answer.
  *
  * <p>Any thread.
  */
 public final class RequestAdmission {
+    private static final int MAX_WAITING = 10_000;
+
+    private final LinkedHashSet<WaitingRequest<?>> line = new LinkedHashSet<>();
+    private long waitingBytes;
+    private volatile boolean hasLine;
     private volatile int maxRequests;
     private final AtomicInteger requests = new AtomicInteger();
     private final ByteBudget bytes;
@@ -28,15 +35,76 @@ public final class RequestAdmission {
     /** Changes the limit on the number of requests. Those that were admitted stay. */
     public void limit(int max) {
         maxRequests = max;
+        admitWaiting();
     }
 
     /** Lets a request in unless a limit is reached or it is closed; then nothing is counted. */
     public boolean enter(long requestBytes) {
-        if (requests.incrementAndGet() > maxRequests || !bytes.tryTake(requestBytes)) {
-            requests.decrementAndGet();
-            return false;
+        return (!hasLine || requestBytes <= ByteBudget.SMALL_BYTES)
+                && take(requestBytes)
+                && enterUnlessClosed(requestBytes);
+    }
+
+    private boolean take(long requestBytes) {
+        if (requests.incrementAndGet() <= maxRequests) {
+            if (requestBytes <= ByteBudget.SMALL_BYTES
+                    && bytes.heldBytes() + requestBytes - bytes.maxBytes() <= bytes.maxBytes() / 8) {
+                bytes.add(requestBytes);
+                return true;
+            } else if (bytes.tryTake(requestBytes)) {
+                return true;
+            }
         }
-        return enterUnlessClosed(requestBytes);
+        requests.decrementAndGet();
+        return false;
+    }
+
+    /** False if the line is full too, or if the request could never fit. */
+    boolean join(WaitingRequest<?> request) {
+        synchronized (line) {
+            if (line.size() == MAX_WAITING || waitingBytes + request.sizeBytes > bytes.maxBytes()) {
+                return false;
+            }
+            line.add(request);
+            waitingBytes += request.sizeBytes;
+            hasLine = true;
+        }
+        admitWaiting();
+        return true;
+    }
+
+    /** False if the request has left the line before. */
+    boolean withdraw(WaitingRequest<?> request) {
+        boolean wasWaiting = remove(request);
+        if (wasWaiting) {
+            admitWaiting();
+        }
+        return wasWaiting;
+    }
+
+    private boolean remove(WaitingRequest<?> request) {
+        synchronized (line) {
+            boolean wasWaiting = line.remove(request);
+            waitingBytes -= wasWaiting ? request.sizeBytes : 0;
+            hasLine = !line.isEmpty();
+            return wasWaiting;
+        }
+    }
+
+    /** Those who were waiting when it was closed still get their turn. */
+    private void admitWaiting() {
+        while (hasLine) {
+            WaitingRequest<?> first;
+            synchronized (line) {
+                if (line.isEmpty() || !take(line.getFirst().sizeBytes)) {
+                    return;
+                }
+                first = line.getFirst();
+                remove(first);
+                running.incrementAndGet();
+            }
+            first.admitted();
+        }
     }
 
     /**
@@ -70,6 +138,7 @@ public final class RequestAdmission {
     /** Gives back what {@link #grow} counted. */
     public void shrink(long fewerBytes) {
         bytes.release(fewerBytes);
+        admitWaiting();
     }
 
     /** A request that is in begins once more, and will be {@linkplain #done done} twice. */
@@ -81,6 +150,7 @@ public final class RequestAdmission {
     public void leave(long requestBytes) {
         bytes.release(requestBytes);
         requests.decrementAndGet();
+        admitWaiting();
     }
 
     /** A request that had left has nothing under way any more. */

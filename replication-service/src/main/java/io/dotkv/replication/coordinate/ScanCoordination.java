@@ -47,6 +47,7 @@ final class ScanCoordination {
     private int fetches;
     private String lastFailure = "";
     private boolean finished;
+    private boolean hasMetOverload;
 
     /**
      * What is asked for.
@@ -92,8 +93,10 @@ final class ScanCoordination {
             case Outcome.Done<RowPage>(RowPage page)
             when page.last() || !page.rows().isEmpty() || !page.tallies().isEmpty() -> took(fetch, page);
             case Outcome.Done<RowPage> stuck -> without(fetch.node(), "its page has no rows and is not the last");
-            case Outcome.Refused<RowPage>(Refusal refusal) ->
-                refusal.reason() == Refusal.Reason.EXPIRED ? expired() : without(fetch.node(), refusal.detail());
+            case Outcome.Refused<RowPage>(Refusal refusal) -> {
+                hasMetOverload |= refusal.reason() == Refusal.Reason.OVERLOADED;
+                yield refusal.reason() == Refusal.Reason.EXPIRED ? expired() : without(fetch.node(), refusal.detail());
+            }
             case Outcome.Unknown<RowPage>(String reason) -> without(fetch.node(), reason);
         };
     }
@@ -163,8 +166,9 @@ final class ScanCoordination {
         List<Set<PartitionId>> ofSlow = targets.share(lacking, usable, asked);
         expect(lacking, true);
         if (partitions.stream().anyMatch(partition -> lacking[partition.number()] > 0)) {
-            return fail(FailureMessages.scanTooFew(
-                    targets, usable, level, Arrays.stream(required).max().orElseThrow(), lastFailure));
+            Failure failure = FailureMessages.scanTooFew(
+                    targets, usable, level, Arrays.stream(required).max().orElseThrow(), lastFailure);
+            return fail(hasMetOverload ? new Failure(Failure.Reason.OVERLOADED, failure.message()) : failure);
         }
         List<ScanEffect> effects = new ArrayList<>();
         for (int node = 0; node < usable.length; node++) {

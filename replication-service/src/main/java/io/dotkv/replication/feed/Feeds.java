@@ -50,8 +50,7 @@ public final class Feeds {
     public Feeds(RequestPorts port, Scheduler scheduler, StrictKeys keys, Consumer<ReplicaClient> onLacksFar) {
         ConsumerGroups groups = new ConsumerGroups(keys, () -> topology().tokens(), port.clock());
         this.port = port;
-        // Requests have a fifth of the heap, so this is an eighth.
-        WatchMemory memory = new WatchMemory(port.settings().requests().maxBytes() / 8 * 5);
+        WatchMemory memory = new WatchMemory(port.settings().requests().watchBytes());
         ClockPoller poller = new ClockPoller(port, scheduler, memory, onLacksFar);
         this.shared = new Feed.Shared(port, scheduler, keys, groups, poller, new WatchReads(scheduler, keys), memory);
     }

@@ -5,6 +5,7 @@ import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.coordinate.HeldRequest;
 import io.dotkv.replication.coordinate.RequestPorts;
+import io.dotkv.replication.coordinate.WaitingRequest;
 import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.replication.route.TokenCodec.RefusedException;
 import io.dotkv.replication.route.Topology;
@@ -22,17 +23,26 @@ final class RequestIntake {
 
     <T> CompletionStage<Result<T>> serve(Operation.Coordinated operation, RequestPorts port, Decode<Result<T>> decode) {
         Function<String, Failure> refusal = port.admit(operation.sizeBytes(), operation.deadlineNanos());
-        if (refusal == null) {
-            try {
-                Topology current = Objects.requireNonNull(port.topology().get());
-                return beginOrHold(operation, current, decode.in(current), port);
-            } catch (RefusedException refused) {
-                port.admission().leave(operation.sizeBytes());
-                port.admission().done();
-                refusal = refused::failure;
-            }
+        return refusal == null
+                ? admitted(operation, port, decode)
+                : WaitingRequest.after(
+                        refusal.apply(FailureMessages.subject(operation)),
+                        port,
+                        operation.sizeBytes(),
+                        operation.deadlineNanos(),
+                        () -> admitted(operation, port, decode));
+    }
+
+    private <T> CompletionStage<Result<T>> admitted(
+            Operation.Coordinated operation, RequestPorts port, Decode<Result<T>> decode) {
+        try {
+            Topology current = Objects.requireNonNull(port.topology().get());
+            return beginOrHold(operation, current, decode.in(current), port);
+        } catch (RefusedException refused) {
+            port.admission().leave(operation.sizeBytes());
+            port.admission().done();
+            return Result.refused(refused.failure(FailureMessages.subject(operation)));
         }
-        return Result.refused(refusal.apply(FailureMessages.subject(operation)));
     }
 
     private <T> CompletionStage<T> beginOrHold(

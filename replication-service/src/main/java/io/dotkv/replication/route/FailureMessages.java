@@ -200,7 +200,13 @@ public final class FailureMessages {
                         ? new Failure(Reason.REQUEST_ID_REUSED, told + "Use a new id for each write.")
                         : new Failure(Reason.CHANGE_IMPOSSIBLE, told.strip());
             case EXPIRED -> new Failure(Reason.DEADLINE, told + "Its deadline passed. Retry with a longer deadline.");
-            case OVERLOADED -> new Failure(Reason.OVERLOADED, told + "Retry later.");
+            case OVERLOADED ->
+                new Failure(
+                        Reason.OVERLOADED,
+                        told + "Retry later.",
+                        refusal.cause() == Refusal.Cause.REPLY_TOO_LARGE
+                                ? new Failure.NeedsRoom(refusal.neededBytes())
+                                : Failure.None.NONE);
             case RETIRED,
                     NOT_A_REPLICA,
                     NOT_A_FALLBACK,

@@ -6,6 +6,7 @@ import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.coordinate.RequestPorts;
+import io.dotkv.replication.coordinate.WaitingRequest;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.replication.strict.paxos.Chosen;
 import io.dotkv.replication.strict.paxos.ProposerRoute;
@@ -94,9 +95,17 @@ public final class StrictKeys {
 
     private CompletionStage<Result<Chosen>> call(StrictCall call) {
         Function<String, Failure> refusal = port.admit(call.transaction().sizeBytes(), call.deadlineNanos());
-        if (refusal != null) {
-            return Result.refused(refusal.apply(call.subject()));
-        }
+        return refusal == null
+                ? admitted(call)
+                : WaitingRequest.after(
+                        refusal.apply(call.subject()),
+                        port,
+                        call.transaction().sizeBytes(),
+                        call.deadlineNanos(),
+                        () -> admitted(call));
+    }
+
+    private CompletionStage<Result<Chosen>> admitted(StrictCall call) {
         PartitionId partition = Objects.requireNonNull(port.topology().get()).partitionOf(call.row());
         ProposerRoute route = route(partition);
         if (call.transaction().isRead()

@@ -235,6 +235,14 @@ class ReadCoordinationTest {
     }
 
     @Test
+    void aReadThatLacksOnlyRoomFailsAsOverloaded() {
+        ReadCoordination read = started(Consistency.QUORUM);
+        read.answered(0, Outcome.refused(new Refusal(Refusal.Reason.OVERLOADED, 0, "its queue is full")));
+        Fail fail = (Fail) read.answered(1, LOST).getFirst();
+        assertThat(fail.failure().reason()).isEqualTo(Failure.Reason.OVERLOADED);
+    }
+
+    @Test
     void nobodyIsAskedWhenTooFewAreReachable() {
         assertThat(read(Consistency.ALL, 0b011).start()).singleElement().isInstanceOf(Fail.class);
     }

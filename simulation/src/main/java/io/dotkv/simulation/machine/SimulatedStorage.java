@@ -183,7 +183,8 @@ final class SimulatedStorage implements Storage {
                         sent.mode(),
                         there,
                         null,
-                        sent.ticket()));
+                        sent.ticket(),
+                        sent.maxReplyBytes()));
     }
 
     /**

@@ -17,7 +17,6 @@ import io.dotkv.storage.api.Storage;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -87,7 +86,7 @@ class LargeRepliesTest {
     }
 
     private CompletionStage<Reply> begin(String node, String line) {
-        return new ProgramClient(c.node(node), UnaryOperator.identity())
+        return new ProgramClient(c.node(node), ProgramClient::withoutReservations)
                 .pipeline(List.of(line))
                 .thenApply(List::getFirst);
     }

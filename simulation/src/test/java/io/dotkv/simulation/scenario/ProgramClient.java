@@ -20,8 +20,11 @@ import io.dotkv.redis.database.Requester;
 import io.dotkv.redis.database.Scope;
 import io.dotkv.replication.api.ClientApi;
 import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.Principal;
 import io.dotkv.replication.api.RequestContext;
+import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.local.LocalClientApi;
 import io.dotkv.simulation.ScriptedNode;
 import java.util.ArrayList;
@@ -53,6 +56,21 @@ public final class ProgramClient {
         this.database = databases.get(0);
         this.caller = databases.newRequester(node.machine().endpoint().scheduler());
         caller.context(new RequestContext(Principal.ANONYMOUS, () -> "client", "redis", "redis", TraceContext.NONE));
+    }
+
+    /** Makes the calls those of a caller that reserves no memory for replies, such as a node of an earlier release. */
+    public static ClientApi withoutReservations(ClientApi real) {
+        return new ClientApi() {
+            @Override
+            @SuppressWarnings("unchecked")
+            public <R> CompletionStage<Result<R>> execute(RequestContext context, Operation<R> operation) {
+                return real.execute(
+                        context,
+                        operation instanceof RunCommands commands
+                                ? (Operation<R>) commands.withAnyReplies()
+                                : operation);
+            }
+        };
     }
 
     public CompletionStage<Reply> script(List<String> keys, KeyProgram program) {

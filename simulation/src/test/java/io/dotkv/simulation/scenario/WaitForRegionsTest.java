@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dotkv.bus.PeerBookmarks;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.ClientMemory;
 import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.trace.TraceContext;
@@ -111,7 +112,12 @@ class WaitForRegionsTest {
                     new LocalClientApi(node.replication(), node.machine().clock()),
                     node.machine().clock(),
                     new SeededRandom(1),
-                    new DatabaseSettings(Consistency.DEFAULT, 5 * SECOND, 1 << 20, Long.MAX_VALUE, agreed),
+                    new DatabaseSettings(
+                            Consistency.DEFAULT,
+                            5 * SECOND,
+                            1 << 20,
+                            new ClientMemory(Long.MAX_VALUE, Long.MAX_VALUE),
+                            agreed),
                     Databases.Listeners.of(lines)));
             DataCommands.addTo(sessions, lines, PeerBookmarks.NONE, cluster.layout()::replicas);
             this.session = sessions.open(

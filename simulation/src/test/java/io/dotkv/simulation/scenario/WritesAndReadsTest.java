@@ -170,7 +170,7 @@ class WritesAndReadsTest extends ThreeNodes {
     }
 
     @Test
-    void moreRequestsThanTheLimitAreShedUndoneAndTheOthersAreAnswered() {
+    void moreRequestsThanTheLimitWaitAndAreAnswered() {
         ReplicationSettings usual = ReplicationSettings.DEFAULTS;
         var few = new ReplicationSettings.Requests(
                 200, usual.requests().maxBytes(), 4, usual.requests().maxScanBytes(), 1 << 20, 64);
@@ -179,18 +179,31 @@ class WritesAndReadsTest extends ThreeNodes {
             for (int number = 0; number < 250; number++) {
                 writes.add(busy.node("n1").at(QUORUM).beginPut("k" + number, "v"));
             }
-            List<Result<AppliedWrite>> results =
-                    writes.stream().map(busy::await).toList();
-            assertThat(results).filteredOn(Result.Done.class::isInstance).hasSize(200);
-            assertThat(results)
-                    .filteredOn(Result.NotApplied.class::isInstance)
-                    .hasSize(50)
-                    .allSatisfy(result -> assertThat(((Result.NotApplied<AppliedWrite>) result)
-                                    .failure()
-                                    .reason())
-                            .isEqualTo(Failure.Reason.OVERLOADED));
-            assertThat(busy.issued()).isEqualTo(200);
+            assertThat(busy.node("n1").replication().status().inFlight()).isEqualTo(200);
+            assertThat(writes).map(busy::await).allMatch(Result.Done.class::isInstance);
+            assertThat(busy.issued()).isEqualTo(250);
             assertThat(busy.node("n1").replication().status().inFlight()).isZero();
+        }
+    }
+
+    @Test
+    void aRequestThatFindsNoRoomInTimeIsRefusedUndone() {
+        ReplicationSettings usual = ReplicationSettings.DEFAULTS;
+        var one = new ReplicationSettings.Requests(
+                1, usual.requests().maxBytes(), 4, usual.requests().maxScanBytes(), 1 << 20, 64);
+        try (var busy = SimulatedCluster.of(SimulatedCluster.Setup.of(3).with(usual.with(one)))) {
+            busy.nodes().forEach(node -> node.machine().disk().slowDown(60 * SimulatedCluster.SECOND));
+            var first = busy.node("n1").at(QUORUM).beginPut("first", "v");
+            var second = busy.await(busy.node("n1").at(QUORUM).beginPut("second", "v"));
+            busy.nodes().forEach(node -> node.machine().disk().slowDown(0));
+            busy.await(first);
+
+            assertThat(second)
+                    .isInstanceOfSatisfying(
+                            Result.NotApplied.class,
+                            refused -> assertThat(refused.failure().reason()).isEqualTo(Failure.Reason.OVERLOADED));
+            busy.pass(120 * SimulatedCluster.SECOND);
+            assertThat(busy.node("n1").at(ALL).get("second")).isEmpty();
         }
     }
 

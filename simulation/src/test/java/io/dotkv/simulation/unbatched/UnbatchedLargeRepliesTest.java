@@ -15,7 +15,6 @@ import io.dotkv.storage.api.Storage;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -81,7 +80,7 @@ class UnbatchedLargeRepliesTest {
     }
 
     private CompletionStage<Reply> begin(String node, String line) {
-        return new ProgramClient(c.node(node), UnaryOperator.identity())
+        return new ProgramClient(c.node(node), ProgramClient::withoutReservations)
                 .pipeline(List.of(line))
                 .thenApply(List::getFirst);
     }

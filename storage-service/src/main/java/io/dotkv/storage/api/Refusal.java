@@ -8,8 +8,13 @@ package io.dotkv.storage.api;
  * @param detail the reason in words, with what was expected and what was found
  * @param cause what exactly has happened, where the reason covers several cases. Code branches on this, never on the
  *     words
+ * @param neededBytes with {@link Cause#REPLY_TOO_LARGE}, the weight of the reply
  */
-public record Refusal(Reason reason, long placement, String detail, Cause cause) {
+public record Refusal(Reason reason, long placement, String detail, Cause cause, long neededBytes) {
+
+    public Refusal(Reason reason, long placement, String detail, Cause cause) {
+        this(reason, placement, detail, cause, 0);
+    }
 
     public Refusal(Reason reason, long placement, String detail) {
         this(reason, placement, detail, Cause.NONE);
@@ -43,7 +48,9 @@ public record Refusal(Reason reason, long placement, String detail, Cause cause)
         /** {@code STALE_PLACEMENT}: the delta is of a home that was replaced. Sending it again does not help. */
         EPOCH_ENDED,
         /** {@code STALE_PLACEMENT}: the layout may be the same, but the home of commands recovers or hands over. */
-        HOME_NOT_READY
+        HOME_NOT_READY,
+        /** The reply of a command would be larger than its call allows. */
+        REPLY_TOO_LARGE
     }
 
     /** The kinds of refusal. */

@@ -361,6 +361,7 @@ public final class Requests {
      * @param onStaged is told of the change before the answer, if the change may be sent to other replicas before it is
      *     durable here. Only for a single command at a storage {@linkplain Storage#isInProcess in this process}
      * @param ticket under which the batch of the call carries its replies; null if the answer cannot be lost
+     * @param maxReplyBytes a command with a larger reply is refused, and none begins once the replies are so large
      */
     public record Execute(
             long placement,
@@ -371,7 +372,8 @@ public final class Requests {
             Mode mode,
             long deadlineNanos,
             @Nullable Consumer<Execution> onStaged,
-            @Nullable CallTicket ticket)
+            @Nullable CallTicket ticket,
+            long maxReplyBytes)
             implements StorageCall.Timed<List<Execution>> {
 
         public Execute(
@@ -383,6 +385,19 @@ public final class Requests {
                 Mode mode,
                 long deadlineNanos) {
             this(placement, requests, id, holder, instantMillis, mode, deadlineNanos, null, null);
+        }
+
+        public Execute(
+                long placement,
+                List<? extends KeyRequest> requests,
+                CommandId id,
+                long holder,
+                long instantMillis,
+                Mode mode,
+                long deadlineNanos,
+                @Nullable Consumer<Execution> onStaged,
+                @Nullable CallTicket ticket) {
+            this(placement, requests, id, holder, instantMillis, mode, deadlineNanos, onStaged, ticket, Long.MAX_VALUE);
         }
 
         /** A latch ends this long after its holder has last used or renewed it. */

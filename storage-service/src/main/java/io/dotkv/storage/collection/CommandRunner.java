@@ -79,7 +79,8 @@ public final class CommandRunner {
             long nowMillis,
             long wallMillis,
             boolean mayAdd,
-            EarlyExpiries.@Nullable OtherHomes homes) {
+            EarlyExpiries.@Nullable OtherHomes homes,
+            long maxReplyBytes) {
 
         public Attempt(
                 CommandId id,
@@ -89,7 +90,7 @@ public final class CommandRunner {
                 long nowMillis,
                 long wallMillis,
                 boolean mayAdd) {
-            this(id, mode, own, time, nowMillis, wallMillis, mayAdd, null);
+            this(id, mode, own, time, nowMillis, wallMillis, mayAdd, null, Long.MAX_VALUE);
         }
 
         /** Whether a former home may have run the command, although a quorum knows nothing of that. */
@@ -98,7 +99,7 @@ public final class CommandRunner {
         }
 
         private Attempt atPresent() {
-            return new Attempt(id, mode, own, time, wallMillis, wallMillis, mayAdd, homes);
+            return new Attempt(id, mode, own, time, wallMillis, wallMillis, mayAdd, homes, maxReplyBytes);
         }
     }
 
@@ -235,6 +236,7 @@ public final class CommandRunner {
                                 attempt.id,
                                 maxValueBytes,
                                 Slot.writerOf(attempt.own)));
+                LargeReplyException.unlessFits(reply, attempt.maxReplyBytes);
                 Execution onOpenKey = keys != null && (open != null || mayFold(command, attempt, keys))
                         ? keys.take(command, reply, state, edit, attempt)
                         : null;

@@ -46,10 +46,10 @@ public final class HeldBatches {
     private static final long OLD_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long IN_THE_WAY_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int TERM_RECORDS = 250;
-    private static final long MAX_BYTES = 64 << 20;
     private static final long RECEIPT_BYTES = 4 << 20;
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    private final long maxBytes;
     private final BatchAcceptor acceptor = new BatchAcceptor();
     private final ReceiptTable receipts = new ReceiptTable(RECEIPT_BYTES);
     private final LinkedHashMap<BatchId, HeldBatch> byId = new LinkedHashMap<>();
@@ -65,8 +65,12 @@ public final class HeldBatches {
     private boolean isTicking;
     private boolean isClosed;
 
-    public HeldBatches(Engine engine, EngineHealth engineHealth, Clock clock, Scheduler timer, int shards) {
-        this.shards = shards;
+    /** @param maxBytes of all batches together, from which on no further one is taken */
+    public record Size(int shards, long maxBytes) {}
+
+    public HeldBatches(Engine engine, EngineHealth engineHealth, Clock clock, Scheduler timer, Size size) {
+        this.maxBytes = size.maxBytes();
+        this.shards = size.shards();
         this.batchRecords = IntStream.range(0, RebuildKeys.SHARD_KINDS)
                 .mapToObj(shard -> new RecordSlots(engine, engineHealth, RebuildKeys.kindOfShard(shard)))
                 .toList();
@@ -224,7 +228,7 @@ public final class HeldBatches {
     }
 
     synchronized boolean hasRoom() {
-        return bytes < MAX_BYTES;
+        return bytes < maxBytes;
     }
 
     synchronized boolean hold(CommandBatch batch, @Nullable TentativeBatch own, Shard shard) {

@@ -141,7 +141,7 @@ public final class LocalStorage implements Storage {
         this.rowReaders = new RowReaders(engine, environment.workers(), settings, readers);
         this.rounds = new JointRounds(shards, settings.shards(), engineHealth);
         this.programs = new StagedPrograms(
-                engine, engineHealth, rounds, environment.workers().timer());
+                engine, engineHealth, rounds, environment.workers().timer(), settings.uncommittedBytes());
         this.mutations = new MutateTask.Shared(quarantine, programs.holders());
         this.loss = new PossibleLoss(engine);
         ReplicaOpener opener = new ReplicaOpener(engine, settings, environment.random(), identities.isAccepted(), loss);
@@ -153,7 +153,11 @@ public final class LocalStorage implements Storage {
                 shards,
                 loss);
         HeldBatches held = new HeldBatches(
-                engine, engineHealth, environment.clock(), environment.workers().timer(), shards.size());
+                engine,
+                engineHealth,
+                environment.clock(),
+                environment.workers().timer(),
+                new HeldBatches.Size(shards.size(), settings.uncommittedBytes()));
         BatchPorts ofBatches = new BatchPorts(
                 held,
                 programs,

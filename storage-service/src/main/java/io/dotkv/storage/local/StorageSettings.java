@@ -14,13 +14,24 @@ import java.time.Duration;
  * @param periodicSync when batches are not synced one by one: how often the log is synced, and so how much a loss of
  *     power may cost. Default 1 s
  * @param maxHintBytes how many bytes of writes are kept for replicas on other nodes. Default 1 GiB
+ * @param uncommittedBytes for the own programs and batches, and as much for the held batches of other homes
  */
 public record StorageSettings(
-        Threads threads, ShardSettings shards, ReplicaSettings replicas, Duration periodicSync, long maxHintBytes) {
+        Threads threads,
+        ShardSettings shards,
+        ReplicaSettings replicas,
+        Duration periodicSync,
+        long maxHintBytes,
+        long uncommittedBytes) {
     public StorageSettings {
         if (!periodicSync.isPositive()) {
             throw new IllegalArgumentException("the log is synced again after more than 0 seconds");
         }
+    }
+
+    public StorageSettings(
+            Threads threads, ShardSettings shards, ReplicaSettings replicas, Duration periodicSync, long maxHintBytes) {
+        this(threads, shards, replicas, periodicSync, maxHintBytes, 64L << 20);
     }
 
     /** When a write counts as durable. */
@@ -63,18 +74,22 @@ public record StorageSettings(
     }
 
     public StorageSettings with(Threads other) {
-        return new StorageSettings(other, shards, replicas, periodicSync, maxHintBytes);
+        return new StorageSettings(other, shards, replicas, periodicSync, maxHintBytes, uncommittedBytes);
     }
 
     public StorageSettings with(ShardSettings other) {
-        return new StorageSettings(threads, other, replicas, periodicSync, maxHintBytes);
+        return new StorageSettings(threads, other, replicas, periodicSync, maxHintBytes, uncommittedBytes);
     }
 
     public StorageSettings with(ReplicaSettings other) {
-        return new StorageSettings(threads, shards, other, periodicSync, maxHintBytes);
+        return new StorageSettings(threads, shards, other, periodicSync, maxHintBytes, uncommittedBytes);
+    }
+
+    public StorageSettings withUncommittedBytes(long bytes) {
+        return new StorageSettings(threads, shards, replicas, periodicSync, maxHintBytes, bytes);
     }
 
     public StorageSettings withPeriodicSync(Duration interval) {
-        return new StorageSettings(threads, shards, replicas, interval, maxHintBytes);
+        return new StorageSettings(threads, shards, replicas, interval, maxHintBytes, uncommittedBytes);
     }
 }

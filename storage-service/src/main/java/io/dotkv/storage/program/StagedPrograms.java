@@ -63,14 +63,14 @@ public final class StagedPrograms implements Holders.Programs {
      */
     private static final int COORDINATOR_TICKS = 2;
 
+    private static final long SMALL_BYTES = 1 << 20;
+    private static final int MAX_LISTED = 64;
+
     /**
      * When all programs together hold this many bytes, only small programs may write more. At twice as many bytes, no
      * program may.
      */
-    private static final long FULL_BYTES = 64 << 20;
-
-    private static final long SMALL_BYTES = 1 << 20;
-    private static final int MAX_LISTED = 64;
+    private final long fullBytes;
 
     private final Holders holders = new Holders(this);
     private final JointRounds rounds;
@@ -92,7 +92,9 @@ public final class StagedPrograms implements Holders.Programs {
     private boolean isTicking;
     private boolean isClosed;
 
-    public StagedPrograms(Engine engine, EngineHealth engineHealth, JointRounds rounds, Scheduler timer) {
+    public StagedPrograms(
+            Engine engine, EngineHealth engineHealth, JointRounds rounds, Scheduler timer, long fullBytes) {
+        this.fullBytes = fullBytes;
         this.rounds = rounds;
         this.records = new ProgramRecords(engine, engineHealth);
         this.timer = timer;
@@ -213,7 +215,7 @@ public final class StagedPrograms implements Holders.Programs {
 
     public boolean hasRoomFor(StagedProgram program) {
         long bytes = heldBytes.get();
-        return bytes < FULL_BYTES || (bytes < 2 * FULL_BYTES && program.heldBytes() < SMALL_BYTES);
+        return bytes < fullBytes || (bytes < 2 * fullBytes && program.heldBytes() < SMALL_BYTES);
     }
 
     /**

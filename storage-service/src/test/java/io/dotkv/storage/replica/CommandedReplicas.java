@@ -110,7 +110,8 @@ final class CommandedReplicas {
                                 true,
                                 aheadMillis == 0
                                         ? null
-                                        : new EarlyExpiries.OtherHomes(() -> wallMillis - aheadMillis, true, false)));
+                                        : new EarlyExpiries.OtherHomes(() -> wallMillis - aheadMillis, true, false),
+                                Long.MAX_VALUE));
         if (execution.delta() != null) {
             host.write();
             changes.add(execution);

@@ -2,6 +2,7 @@ package io.dotkv.commands.steps;
 
 import io.dotkv.commands.Allowance;
 import io.dotkv.commands.Command;
+import io.dotkv.commands.PackedItems;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.Verb;
 import io.dotkv.kernel.Bytes;
@@ -29,9 +30,9 @@ public abstract class Steps {
     /** The sum of the counts that the steps have replied. */
     long total;
 
-    private final List<Reply> items = new ArrayList<>();
+    private final PackedItems items = new PackedItems();
     private Reply.Shape shape = Reply.Shape.ARRAY;
-    private long heldBytes;
+    private long reservedBytes;
     private @Nullable Reply reply;
 
     Steps(Command command) {
@@ -100,7 +101,16 @@ public abstract class Steps {
 
     /** About how much memory is held by the items that the steps have collected for the reply. */
     public final long heldBytes() {
-        return heldBytes;
+        return reservedBytes + items.sizeBytes();
+    }
+
+    /** The items that the steps have collected, in whole elements. The reply will have this list. */
+    public final PackedItems items() {
+        return items;
+    }
+
+    public final Reply.Shape shape() {
+        return shape;
     }
 
     public void fail(Reply.Failed error) {
@@ -121,12 +131,11 @@ public abstract class Steps {
 
     /** Announces memory that the reply takes from the next step on. */
     final void reserve(long bytes) {
-        heldBytes += bytes;
+        reservedBytes += bytes;
     }
 
     final void collect(Reply item) {
         items.add(item);
-        heldBytes += Reply.weightBytes(item);
     }
 
     /** Collects the items and the shape of a step's reply, and returns the number of elements in that reply. */

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A database of ordinary keys. It sends its commands to the client API as {@link RunCommands} operations. */
@@ -116,8 +117,8 @@ final class AvailableDatabase implements Database {
             long millis = scope.isSeparable() || scope.instantMillis() != 0
                     ? scope.instantMillis()
                     : databases.clock().wallMillis();
-            return new DirectKeyspace(databases, number, (some, origin) -> send(caller, some, millis, origin))
-                    .carryOut(caller, program);
+            return new DirectKeyspace(databases, number, caller, (some, origin) -> send(caller, some, millis, origin))
+                    .carryOut(program);
         }
         return runLatched(caller, path, groups, _ -> program, MAX_RUNS);
     }
@@ -155,6 +156,12 @@ final class AvailableDatabase implements Database {
                 ran(path.scope(), run.keys());
                 return CompletableFuture.completedFuture(reply);
             }
+            if (run.lacksRoom()) {
+                return withRoom(
+                        caller,
+                        () -> pauseIf(runsLeft < MAX_RUNS - 3, caller)
+                                .thenCompose(_ -> runLatched(caller, path, groups, program, runsLeft - 1)));
+            }
             // After a move, keys that prefer one home can have different ones for some seconds.
             boolean isBetweenHomes = run.wasGivenUp() && runsLeft < MAX_RUNS - 2;
             if (run.hasLeftItsHome() || (path.reach() == ProgramPath.Reach.ONE_FOR_NAMED && isBetweenHomes)) {
@@ -177,6 +184,18 @@ final class AvailableDatabase implements Database {
                             program,
                             runsLeft - 1));
         });
+    }
+
+    private static CompletionStage<Reply> withRoom(Requester caller, Supplier<CompletionStage<Reply>> nextRun) {
+        ReplyRoom room = caller.room();
+        CompletionStage<Reply> refused = CompletableFuture.completedFuture(ReplyRoom.NO_ROOM);
+        if (room.isForwarded()) {
+            return refused;
+        }
+        ReplyRoom.Hold hold = room.hold();
+        return room.reserveForNextRun()
+                .thenCompose(hasRoom -> hasRoom ? nextRun.get() : refused)
+                .whenComplete((_, _) -> hold.close());
     }
 
     static CompletionStage<Void> pauseIf(boolean isWanted, Requester caller) {
@@ -210,7 +229,9 @@ final class AvailableDatabase implements Database {
                 run -> _ -> run.inSteps(command, origin).whenComplete((reply, _) -> ofSteps.set(reply));
         // If a fault cuts a pop short, its run fails, but the client must get the elements of the committed steps.
         return runLatched(caller, pathOf(scope), new TreeMap<>(), program, MAX_RUNS)
-                .thenApply(ofRun -> ofSteps.get() instanceof Reply.Items popped ? popped : ofRun);
+                .thenApply(ofRun -> ofSteps.get() instanceof Reply.Items popped && !ofRun.equals(ReplyRoom.NO_ROOM)
+                        ? popped
+                        : ofRun);
     }
 
     private CompletionStage<List<Executed>> sendAtOnce(

@@ -40,6 +40,10 @@ record CommandSender(
         long holder,
         @Nullable ProgramEpochs epochs) {
 
+    private static final long CALL_BYTES = 640 << 10;
+    private static final List<Executed> WITHOUT_ROOM =
+            List.of(new Executed(ReplyRoom.NO_ROOM, Executed.Effect.NONE, 0));
+
     /**
      * Runs the requests in order, and gives their results. It may stop early, but runs at least the first request.
      *
@@ -49,25 +53,84 @@ record CommandSender(
      */
     CompletionStage<List<Executed>> send(
             List<? extends KeyRequest> requests, long instantMillis, @Nullable StagedWrites staged) {
-        return caller.execute(operation(requests, instantMillis, staged))
-                .thenCompose(result -> maySplit(requests, result)
-                        ? send(firstHalf(requests), instantMillis, staged)
-                        : CompletableFuture.completedFuture(executed(requests, result)));
+        CompletableFuture<List<Executed>> ended = new CompletableFuture<>();
+        ReplyRoom.Hold hold = caller.room().hold();
+        start(requests, instantMillis, staged, false, ended::complete);
+        return caller.inNextTask(ended).whenComplete((_, _) -> hold.close());
     }
 
-    /** Works like {@link #send}, but passes the results to {@code onEnd} on any thread. */
+    /**
+     * Works like {@link #send}, but passes the results to {@code onEnd} on any thread. The caller must have a hold of
+     * its room.
+     *
+     * @param givesWay whether a command without room gets {@link ReplyRoom#NO_ROOM} instead of waiting
+     */
     void start(
             List<? extends KeyRequest> requests,
             long instantMillis,
             @Nullable StagedWrites staged,
+            boolean givesWay,
             Consumer<List<Executed>> onEnd) {
-        caller.start(operation(requests, instantMillis, staged), result -> {
-            if (maySplit(requests, result)) {
-                start(firstHalf(requests), instantMillis, staged, onEnd);
+        new Sending(this, instantMillis, staged, givesWay, onEnd).reserve(requests, 0);
+    }
+
+    private record Sending(
+            CommandSender sender,
+            long instantMillis,
+            @Nullable StagedWrites staged,
+            boolean givesWay,
+            Consumer<List<Executed>> onEnd) {
+
+        void reserve(List<? extends KeyRequest> requests, long replyBytes) {
+            ReplyRoom room = sender.caller.room();
+            if (requests.getFirst() instanceof LatchRequest || room.tryReserve(replyBytes)) {
+                call(requests);
+            } else if (givesWay) {
+                onEnd.accept(WITHOUT_ROOM);
             } else {
-                onEnd.accept(executed(requests, result));
+                var _ = room.reserve(replyBytes).thenAccept(hasRoom -> {
+                    if (hasRoom) {
+                        call(requests);
+                    } else {
+                        onEnd.accept(WITHOUT_ROOM);
+                    }
+                });
             }
-        });
+        }
+
+        private void call(List<? extends KeyRequest> requests) {
+            sender.caller.room().called();
+            sender.caller.start(sender.operation(requests, instantMillis, staged), result -> {
+                if (maySplit(requests, result)) {
+                    call(firstHalf(requests));
+                } else {
+                    take(requests, result);
+                }
+            });
+        }
+
+        /** The results end before a command whose reply has had no room. If that is the first, it is sent again. */
+        private void take(List<? extends KeyRequest> requests, Result<List<Result<Executed>>> ofAll) {
+            List<Result<Executed>> results = ofAll instanceof Result.Done ? ofAll.orElseThrow() : List.of();
+            for (int at = 0; at < results.size(); at++) {
+                if (results.get(at) instanceof Result.NotApplied<Executed>(Failure failure)
+                        && failure.detail() instanceof Failure.NeedsRoom(long bytes)) {
+                    sender.caller.room().expect(bytes);
+                    if (at == 0) {
+                        // The reply may grow until it is made again.
+                        reserve(requests, bytes + bytes / 8);
+                    } else {
+                        onEnd.accept(executed(requests, ofAll).subList(0, at));
+                    }
+                    return;
+                }
+            }
+            if (!results.isEmpty() && results.size() < requests.size()) {
+                // The room may have ended the call. Many short calls would each count against the user's rate.
+                sender.caller.room().expect(CALL_BYTES);
+            }
+            onEnd.accept(executed(requests, ofAll));
+        }
     }
 
     /** The sender for the commands of another client in the same program. */
@@ -113,7 +176,10 @@ record CommandSender(
                 false,
                 databases.deadlineNanos(),
                 epochs,
-                caller.needsDeltas());
+                caller.needsDeltas(),
+                requests.getFirst() instanceof LatchRequest
+                        ? Long.MAX_VALUE
+                        : caller.room().leftBytes());
     }
 
     /**

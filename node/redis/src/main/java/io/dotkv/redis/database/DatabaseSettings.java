@@ -1,5 +1,6 @@
 package io.dotkv.redis.database;
 
+import io.dotkv.kernel.ClientMemory;
 import io.dotkv.replication.api.Consistency;
 
 /**
@@ -8,16 +9,18 @@ import io.dotkv.replication.api.Consistency;
  * @param level of the available databases
  * @param timeoutNanos of each operation on the client API
  * @param maxValueBytes of a string, a field's value or a list element
- * @param roomBytes the memory for requests, running transactions and intermediate results
  */
 public record DatabaseSettings(
-        Consistency level, long timeoutNanos, int maxValueBytes, long roomBytes, AgreedSettings agreed) {
+        Consistency level, long timeoutNanos, int maxValueBytes, ClientMemory memory, AgreedSettings agreed) {
+
+    private static final long LEAST_REPLY_BYTES = 32 << 20;
+
     public DatabaseSettings(Consistency level, long timeoutNanos, int maxValueBytes, long roomBytes) {
-        this(level, timeoutNanos, maxValueBytes, roomBytes, AgreedSettings.DEFAULT);
+        this(level, timeoutNanos, maxValueBytes, new ClientMemory(roomBytes, roomBytes), AgreedSettings.DEFAULT);
     }
 
     /** The most memory of the replies to one command or transaction. It leaves other clients a part of the room. */
     long maxReplyBytes() {
-        return Math.max(Replies.UNCOUNTED_BYTES, roomBytes / 3 * 2);
+        return Math.max(LEAST_REPLY_BYTES, memory.replies().maxBytes() / 3 * 2);
     }
 }

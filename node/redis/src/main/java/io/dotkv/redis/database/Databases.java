@@ -12,6 +12,7 @@ import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.MemoryAccount;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.Scheduler;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -33,12 +35,15 @@ public final class Databases {
     private static final Failure MOVED = new Failure(
             Failure.Reason.CHANGE_IMPOSSIBLE, "The strict database has got another number while the command ran.");
 
+    private static final long MAX_FREE_BYTES = 1 << 20;
+
     private final ClientApi api;
     private final Clock clock;
     private final RandomSource random;
     private final DatabaseSettings settings;
     private final List<Database> all;
-    private final ByteBudget room;
+    private final MemoryAccount passes = new MemoryAccount(0);
+    private final AtomicInteger clients = new AtomicInteger();
     private final Listeners listeners;
     private volatile @Nullable CommandHome home;
     private volatile BiConsumer<Integer, Iterable<Bytes>> programs = (_, _) -> {};
@@ -76,7 +81,6 @@ public final class Databases {
     }
 
     public Databases(ClientApi api, Clock clock, RandomSource random, DatabaseSettings settings, Listeners listeners) {
-        this.room = new ByteBudget(settings.roomBytes());
         this.listeners = listeners;
         this.api = api;
         this.clock = clock;
@@ -198,13 +202,26 @@ public final class Databases {
         return clock.monotonicNanos() + settings.timeoutNanos();
     }
 
-    /** The memory budget for running transactions and intermediate results. */
-    public ByteBudget room() {
-        return room;
+    /** Counts connections and hosted programs that come or go. */
+    public void countClients(int more) {
+        clients.addAndGet(more);
+    }
+
+    /** Has room for one holder at a time; see {@link ReplyRoom}. */
+    MemoryAccount passes() {
+        return passes;
+    }
+
+    /** What each client may hold of replies without a reservation, so that small requests never wait for large ones. */
+    long freeBytes() {
+        return Math.clamp(
+                settings.memory().replies().maxBytes() / 4 / Math.max(1, clients.get()),
+                ByteBudget.SMALL_BYTES,
+                MAX_FREE_BYTES);
     }
 
     public synchronized Requester newRequester(Scheduler scheduler) {
-        return new Requester(api, scheduler, random.fork(), strictNumber(), settings.agreed());
+        return new Requester(api, scheduler, random.fork(), this);
     }
 
     /**

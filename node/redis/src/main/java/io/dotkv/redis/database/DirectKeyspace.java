@@ -17,6 +17,7 @@ class DirectKeyspace implements Keyspace {
 
     private final Databases databases;
     private final int database;
+    private final Requester caller;
     private final Sender sender;
 
     private @Nullable String origin;
@@ -33,7 +34,8 @@ class DirectKeyspace implements Keyspace {
         CompletionStage<List<Executed>> send(List<Command> commands, @Nullable String origin);
     }
 
-    DirectKeyspace(Databases databases, int database, Sender sender) {
+    DirectKeyspace(Databases databases, int database, Requester caller, Sender sender) {
+        this.caller = caller;
         this.databases = databases;
         this.database = database;
         this.sender = sender;
@@ -43,7 +45,7 @@ class DirectKeyspace implements Keyspace {
      * Runs a program. If the program may have changed something that a fault would not undo, an error that says "not
      * applied" would be untrue, so it becomes an unknown outcome.
      */
-    CompletionStage<Reply> carryOut(Requester caller, KeyProgram program) {
+    CompletionStage<Reply> carryOut(KeyProgram program) {
         return caller.guard(() -> program.run(this))
                 .thenApply(reply -> mayHaveChanged && !isUndoable() ? Errors.partly(reply) : reply);
     }
@@ -87,7 +89,7 @@ class DirectKeyspace implements Keyspace {
     }
 
     private CompletionStage<List<Reply>> runOnKeys(List<Command> commands) {
-        Replies replies = new Replies(databases);
+        Replies replies = new Replies(databases, caller);
         return Requester.repeat(() -> {
                     int from = replies.size();
                     if (from == commands.size()) {

@@ -5,7 +5,6 @@ import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.Reply;
-import io.dotkv.kernel.ByteBudget;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Result;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +20,12 @@ public final class Errors {
 
     /** The beginning of the reply of a killed script or function. */
     public static final String KILLED = "ERR Script killed by user with ";
+
+    /** Begins the error of a script that was ended because all scripts together have too little memory. */
+    public static final String SCRIPTS_LACK_MEMORY = "OOM the scripts of this node need more than ";
+
+    /** Begins the error of a script that has not begun for that reason. */
+    public static final String TOO_MANY_SCRIPTS = "BUSY too many scripts are running on this node";
 
     private static final Logger LOG = LoggerFactory.getLogger(Errors.class);
 
@@ -92,19 +97,5 @@ public final class Errors {
     static Executed executed(KeyRequest request, Result.Failed<?> failed) {
         Reply reply = of(request.writes() ? failed : new Result.NotApplied<>(failed.failure()));
         return new Executed(reply, Executed.Effect.NONE, 0);
-    }
-
-    /**
-     * The error of a command that gets no memory for its work. The error invites a retry only if the command would fit
-     * into an otherwise unused budget.
-     *
-     * @param neededBytes all memory that the command needs, including that for its request
-     */
-    public static CommandException noRoom(String what, long neededBytes, ByteBudget room) {
-        return new CommandException(
-                neededBytes + ByteBudget.SMALL_BYTES <= room.maxBytes()
-                        ? Reply.Failed.notApplied("The node has no room for the " + what + ". (OVERLOADED)")
-                        : new Reply.Failed("ERR the " + what + " needs more than the " + (room.maxBytes() >> 20)
-                                + " MiB that this node has for requests: work in parts, or raise --memory-mib"));
     }
 }

@@ -100,9 +100,9 @@ public final class HostedCall {
         isRunning = false;
     }
 
-    synchronized void replied(Reply reply) {
+    synchronized void replied(Reply reply, long bytes) {
         replies.add(reply);
-        replyBytes += Reply.weightBytes(reply);
+        replyBytes += bytes;
     }
 
     /** Notes a message of the present run, which may not have been sent yet. */

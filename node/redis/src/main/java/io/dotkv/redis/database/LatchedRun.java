@@ -6,6 +6,7 @@ import io.dotkv.commands.Executed;
 import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.LatchRequest;
 import io.dotkv.commands.Reply;
+import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
@@ -23,6 +24,7 @@ import io.dotkv.replication.api.ProgramTicket;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.StagedWrites;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -76,8 +78,11 @@ final class LatchedRun {
     private Scheduler.Cancellable alarm = () -> {};
     private long alarmNanos = ProgramRun.NEVER;
     private @Nullable ResumableCommand resumable;
+    private long repliedBytes;
     private boolean isOver;
     private volatile boolean isShared;
+    private volatile boolean lacksRoom;
+    private final List<ReplyRoom.Hold> holds = new ArrayList<>(1);
 
     private record Asked(ProgramStep step, CompletableFuture<List<Executed>> results) {}
 
@@ -106,19 +111,17 @@ final class LatchedRun {
     /** The stage completes on the caller's scheduler, and never fails. */
     CompletionStage<Reply> carryOut(SortedMap<Bytes, Bytes> groups, KeyProgram program) {
         receipts.join(caller);
+        holds.add(caller.room().holdUnderLatches());
         resumable = path.resumes() && caller.hostedCall() == null ? new ResumableCommand(this, caller) : null;
-        return keyspace.carryOut(
-                caller,
-                _ -> caller.onScheduler(ask(new ProgramStep.Begin(groups)))
+        return keyspace.carryOut(_ -> caller.onScheduler(ask(new ProgramStep.Begin(groups)))
                         .thenCompose(_ -> program.run(keyspace))
                         .exceptionally(Errors::of)
-                        .thenCompose(this::finish));
+                        .thenCompose(this::finish))
+                .whenComplete((_, _) -> holds.forEach(ReplyRoom.Hold::close));
     }
 
-    private CompletionStage<Reply> finish(Reply reply) {
-        if (!isShared) {
-            replied(caller, reply);
-        }
+    private CompletionStage<Reply> finish(Reply ofProgram) {
+        Reply reply = isShared ? ofProgram : replied(caller, ofProgram);
         return ask(new ProgramStep.Finish(reply))
                 .whenComplete((_, _) -> {
                     (resumable == null ? this : resumable.run()).endRegion();
@@ -146,6 +149,7 @@ final class LatchedRun {
         ProgramPath same = new ProgramPath(path.scope().at(run.instantMillis()), path.reach());
         LatchedRun next = new LatchedRun(sender.databases(), sender.database(), caller, same, deadlocks);
         next.resumable = resumable;
+        caller.room().neverGiveWay();
         return next;
     }
 
@@ -166,9 +170,27 @@ final class LatchedRun {
         return caller.has(Access.Role.READ, databaseOf(key), DatabaseKeys.nameOf(key));
     }
 
-    /** Notes the reply that a client gets if the run commits. */
-    void replied(Requester client, Reply reply) {
-        receipts.replied(client, reply);
+    /** Notes and returns the reply that a client gets if the run commits, or gives way for lack of room. */
+    Reply replied(Requester client, Reply reply) {
+        long bytes = Reply.weightBytes(reply);
+        repliedBytes += bytes;
+        lacksRoom =
+                lacksRoom || (bytes > ByteBudget.SMALL_BYTES && !client.room().admits(bytes) && mayGiveWay(client));
+        receipts.replied(client, reply, bytes);
+        return lacksRoom ? ReplyRoom.NO_ROOM : reply;
+    }
+
+    long repliedBytes() {
+        return repliedBytes;
+    }
+
+    private synchronized boolean mayGiveWay(Requester client) {
+        return !run.mayHaveCommitted() && client.room().mayGiveWay();
+    }
+
+    /** Whether the run has given way because its replies have had no room. */
+    boolean lacksRoom() {
+        return lacksRoom;
     }
 
     /**
@@ -183,6 +205,7 @@ final class LatchedRun {
         active = sender.of(member);
         if (!member.equals(caller)) {
             others.add(member);
+            holds.add(member.room().holdUnderLatches());
         }
         return new Keys(member, (commands, origin) -> {
             commands.forEach(command -> used.add(command.key()));
@@ -201,7 +224,7 @@ final class LatchedRun {
     /** Runs a long command as a part of the program. The stage completes on any thread. */
     CompletionStage<Reply> inSteps(Command command, @Nullable String origin) {
         String named = Objects.requireNonNullElse(origin, command.verb().name());
-        return new StepRun(command, sender.databases(), step -> runStep(step, named)).run(active.caller());
+        return new StepRun(command, sender.databases(), active.caller(), step -> runStep(step, named)).run();
     }
 
     /**
@@ -225,7 +248,8 @@ final class LatchedRun {
     }
 
     synchronized boolean hasGivenWay() {
-        return run.hasGivenWay()
+        return lacksRoom
+                || run.hasGivenWay()
                 || (epochs.isBroken() && (run.isUndoable() || !path.scope().writes()));
     }
 
@@ -329,11 +353,17 @@ final class LatchedRun {
                 if (send.requests().getFirst() instanceof Command) {
                     epochs.latching(clock.elapsedNanos());
                 }
+                boolean givesWay = mayGiveWay(active.caller());
                 active.start(
                         send.requests(),
                         send.instantMillis(),
                         send.staged(),
+                        givesWay,
                         some -> decide(nowNanos -> {
+                            if (givesWay
+                                    && ReplyRoom.NO_ROOM.equals(some.getFirst().reply())) {
+                                lacksRoom = true;
+                            }
                             noteAuthor(send.requests(), some);
                             return run.executed(some, nowNanos);
                         }));
@@ -341,7 +371,7 @@ final class LatchedRun {
             case ProgramEffect.Commit(StagedWrites staged) -> commit(staged);
             case ProgramEffect.Announce announce -> announce(announce);
             case ProgramEffect.AcquireCommonLatch(LatchRequest acquire) ->
-                sender.start(List.of(acquire), 0, null, _ -> decide(run::commonLatchAcquired));
+                sender.start(List.of(acquire), 0, null, false, _ -> decide(run::commonLatchAcquired));
             case ProgramEffect.Maintain(List<LatchRequest> requests) -> maintain(requests);
             case ProgramEffect.Release(List<LatchRequest> requests) -> {
                 var _ = sender.sendAll(requests);
@@ -492,6 +522,7 @@ final class LatchedRun {
             super(
                     sender.databases(),
                     sender.database(),
+                    client,
                     (commands, origin) ->
                             client.onScheduler(direct.send(commands, origin).toCompletableFuture()));
             this.client = client;
@@ -514,6 +545,11 @@ final class LatchedRun {
         public void undoIfPossible(String error) {
             synchronized (LatchedRun.this) {
                 run.cutShort(error);
+                if ((error.startsWith(Errors.SCRIPTS_LACK_MEMORY) || error.startsWith(Errors.TOO_MANY_SCRIPTS))
+                        && mayGiveWay(client)) {
+                    client.room().lacksAll();
+                    lacksRoom = true;
+                }
             }
         }
 

@@ -34,10 +34,9 @@ final class Placeholders {
                 real.isEmpty() ? CompletableFuture.completedFuture(List.of()) : onKeys.apply(real);
         return ran.thenApply(ofKeys -> {
             Iterator<Reply> rest = ofKeys.iterator();
-            Replies replies = new Replies(databases);
-            commands.forEach(
-                    each -> replies.add(KeyNames.isPlaceholder(each.key()) ? answer(databases, each) : rest.next()));
-            return replies.list();
+            return commands.stream()
+                    .map(each -> KeyNames.isPlaceholder(each.key()) ? answer(databases, each) : rest.next())
+                    .toList();
         });
     }
 

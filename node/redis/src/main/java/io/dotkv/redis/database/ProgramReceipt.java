@@ -2,6 +2,7 @@ package io.dotkv.redis.database;
 
 import io.dotkv.bus.Topic;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.ReplyFormat;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.PartitionId;
@@ -10,7 +11,6 @@ import io.dotkv.kernel.encoding.ByteWriter;
 import io.dotkv.kernel.encoding.Encoding;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.storage.api.CallReceipt;
-import io.dotkv.storage.api.ReceiptReplies;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +47,7 @@ public record ProgramReceipt(
     Bytes encode() {
         ByteWriter writer = new ByteWriter(64);
         writer.writeVarint(replies.size());
-        replies.forEach(reply -> ReceiptReplies.write(writer, reply));
+        replies.forEach(reply -> ReplyFormat.write(writer, reply));
         writer.writeVarint(writes.size());
         writes.forEach((partition, events) -> {
             writer.writeVarint(partition.number());
@@ -73,7 +73,7 @@ public record ProgramReceipt(
         ProgramReceipt read =
                 new ProgramReceipt(new ArrayList<>(), new TreeMap<>(), new ArrayList<>(), new ArrayList<>());
         for (int left = reader.readSize(Database.MAX_SCRIPTS); left > 0; left--) {
-            read.replies.add(ReceiptReplies.read(reader));
+            read.replies.add(ReplyFormat.read(reader));
         }
         for (int left = reader.readSize(reader.remaining()); left > 0; left--) {
             read.writes.put(new PartitionId(reader.readSize(Integer.MAX_VALUE)), Encoding.readDotSet(reader));

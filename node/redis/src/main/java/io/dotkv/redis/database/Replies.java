@@ -1,25 +1,20 @@
 package io.dotkv.redis.database;
 
 import io.dotkv.commands.Reply;
-import io.dotkv.kernel.ByteBudget;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The replies of several commands, bounded in bytes. One that finds no room becomes an error. */
+/** The replies of several commands, which a request keeps in its room. One beyond the limit becomes an error. */
 public final class Replies {
-
-    /** Replies beyond this take their memory from the node's room. */
-    static final long UNCOUNTED_BYTES = 32 << 20;
 
     private static final long SMALL_BYTES = 128;
 
     private final List<Reply> replies = new ArrayList<>();
-    private final ByteBudget.Share counted;
+    private final ReplyRoom.Hold hold;
     private final long maxBytes;
-    private long heldBytes;
 
-    public Replies(Databases databases) {
-        this.counted = databases.room().new Share();
+    public Replies(Databases databases, Requester caller) {
+        this.hold = caller.room().hold();
         this.maxBytes = databases.settings().maxReplyBytes();
     }
 
@@ -36,19 +31,14 @@ public final class Replies {
 
     public void add(Reply reply) {
         long bytes = Reply.weightBytes(reply);
-        boolean fits = bytes <= SMALL_BYTES || hasRoomFor(heldBytes + bytes);
-        heldBytes += fits ? bytes : 0;
+        boolean fits = bytes <= SMALL_BYTES || hold.bytes() + bytes <= maxBytes;
+        hold.resize(hold.bytes() + (fits ? bytes : 0));
         replies.add(fits ? reply : tooLarge(maxBytes));
     }
 
-    private boolean hasRoomFor(long bytes) {
-        return bytes <= UNCOUNTED_BYTES
-                || (bytes <= maxBytes && counted.grow(bytes - UNCOUNTED_BYTES - counted.heldBytes()));
-    }
-
-    /** Gives the room back. A user that can fail before it calls {@link #list} must call this. */
+    /** Ends the hold. A user that can fail before it calls {@link #list} must call this. */
     public void release() {
-        counted.release();
+        hold.close();
     }
 
     public int size() {

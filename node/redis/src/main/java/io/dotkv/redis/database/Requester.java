@@ -38,10 +38,12 @@ public final class Requester {
     private final RandomSource random;
     private final RandomSource ids;
     private final AgreedSettings agreed;
+    private final ReplyRoom room;
     private @Nullable ClientWrites writes;
     private volatile @Nullable RequestContext context;
     private @Nullable LinkedHashSet<Place> fed;
     private @Nullable MessageRelay relay;
+    private @Nullable ItemSpool spool;
     private @Nullable HostedCall hostedCall;
     private volatile @Nullable BiConsumer<Operation<?>, Object> onDone;
     private int copies = Integer.MAX_VALUE;
@@ -56,9 +58,10 @@ public final class Requester {
     /** A key of a database. */
     public record Place(int database, Bytes key) {}
 
-    Requester(ClientApi api, Scheduler scheduler, RandomSource random, int strictNumber, AgreedSettings agreed) {
-        this.agreed = agreed;
-        this.strictNumber = strictNumber;
+    Requester(ClientApi api, Scheduler scheduler, RandomSource random, Databases databases) {
+        this.agreed = databases.settings().agreed();
+        this.strictNumber = databases.strictNumber();
+        this.room = new ReplyRoom(databases, scheduler);
         this.api = api;
         this.scheduler = scheduler;
         this.random = random;
@@ -67,6 +70,20 @@ public final class Requester {
 
     public Scheduler scheduler() {
         return scheduler;
+    }
+
+    public ReplyRoom room() {
+        return room;
+    }
+
+    /** Null unless the replies of its running commands go to a connection as they are. */
+    @Nullable
+    ItemSpool spool() {
+        return spool;
+    }
+
+    public void spool(@Nullable ItemSpool ofConnection) {
+        spool = ofConnection;
     }
 
     public RandomSource random() {
@@ -176,16 +193,14 @@ public final class Requester {
 
     /** Calls the client API. The stage never fails. */
     public <R> CompletionStage<Result<R>> execute(Operation<R> operation) {
-        CompletableFuture<Result<R>> running = begin(operation);
-        if (WorkerThread.isCurrent() && running.state() == Future.State.SUCCESS) {
-            return running;
-        }
-        CompletableFuture<Result<R>> ended = new CompletableFuture<>();
-        var _ = running.whenComplete((result, thrown) -> {
-            Result<R> told = resultOf(result, thrown);
-            scheduler.execute(() -> ended.complete(told));
-        });
-        return ended;
+        return inNextTask(begin(operation).handle(Requester::resultOf));
+    }
+
+    /** Continues in a task of its own, so that other clients get a turn. A worker need not wait for that. */
+    <T> CompletionStage<T> inNextTask(CompletableFuture<T> running) {
+        return WorkerThread.isCurrent() && running.isDone()
+                ? running
+                : running.thenApplyAsync(value -> value, scheduler::execute);
     }
 
     /** Calls the client API, and tells the result on the thread that has it first, which may be this one. */

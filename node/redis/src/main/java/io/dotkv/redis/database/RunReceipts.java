@@ -22,10 +22,10 @@ final class RunReceipts {
         }
     }
 
-    synchronized void replied(Requester client, Reply reply) {
+    synchronized void replied(Requester client, Reply reply, long bytes) {
         HostedCall call = client.hostedCall();
         if (call != null && calls.contains(call)) {
-            call.replied(reply);
+            call.replied(reply, bytes);
         }
     }
 

@@ -41,7 +41,6 @@ final class SharedRun {
     /** The replies of the members that have begun. */
     private final List<Reply> replies = new ArrayList<>();
 
-    private long replyBytes;
     private boolean hasProgramFailed;
 
     /** @param used the keys of its commands */
@@ -80,17 +79,16 @@ final class SharedRun {
     /** A fault in the result keeps the run from committing. */
     private CompletionStage<Reply> runMembers(LatchedRun run) {
         long beganNanos = database.nowNanos();
-        return Requester.repeat(() -> runNext(run).thenApply(reply -> {
-                    run.replied(members.get(replies.size()).caller, reply);
+        return Requester.repeat(() -> runNext(run).thenApply(given -> {
+                    Reply reply = run.replied(members.get(replies.size()).caller, given);
                     replies.add(reply);
-                    replyBytes += Reply.weightBytes(reply);
                     hasProgramFailed = Reply.isFault(reply) || run.hasFailed();
                     // A killed script is the last, or else the failure of a later one would make it run again.
                     return !hasProgramFailed
                             && !Errors.hasCode(reply, Errors.KILLED)
                             && replies.size() < members.size()
                             && !hasFullReceipt(members.get(replies.size()).caller)
-                            && replyBytes < MAX_REPLY_BYTES
+                            && run.repliedBytes() < MAX_REPLY_BYTES
                             && run.isSmall()
                             && database.nowNanos() - beganNanos
                                     < (replies.size() < FIRST_PROGRAMS ? MAX_FIRST_NANOS : MAX_NANOS);

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the {@link Steps} of one long command. Each step is a task of its own on the caller's scheduler, so the other
@@ -17,27 +18,34 @@ import java.util.function.Function;
  */
 final class StepRun {
 
+    private static final long SPOOLED_BYTES = 8 << 20;
+
     private final Steps steps;
     private final Iterator<Command> trials;
     private final Databases databases;
     private final Function<Command, CompletionStage<Executed>> send;
-    private final ReplyRoom room;
+    private final Requester caller;
+    private final ReplyRoom.Hold hold;
+    private @Nullable ItemSpool spool;
     private boolean hasChanged;
 
     /** @param send runs a step under the latch of its key */
-    StepRun(Command command, Databases databases, Function<Command, CompletionStage<Executed>> send) {
+    StepRun(Command command, Databases databases, Requester caller, Function<Command, CompletionStage<Executed>> send) {
         this.steps = Objects.requireNonNull(Steps.of(command));
         this.trials = steps.trials().iterator();
         this.databases = databases;
         this.send = send;
-        this.room = new ReplyRoom(databases);
+        this.spool = command.writes() ? null : caller.spool();
+        this.caller = caller;
+        this.hold = caller.room().hold();
     }
 
     /** The stage completes on any thread. */
-    CompletionStage<Reply> run(Requester caller) {
+    CompletionStage<Reply> run() {
         return Requester.repeat(() -> CompletableFuture.completedFuture(true)
-                        .thenComposeAsync(_ -> trials.hasNext() ? tryNext() : sendNext(), caller.scheduler()::execute))
-                .whenComplete((_, _) -> room.release())
+                        .thenComposeAsync(
+                                _ -> trials.hasNext() ? tryNext() : spoolOrSend(), caller.scheduler()::execute))
+                .whenComplete((_, _) -> hold.close())
                 .thenApply(_ -> reply());
     }
 
@@ -46,6 +54,17 @@ final class StepRun {
             steps.fail(error);
         }
         return CompletableFuture.completedFuture(steps.reply() == null);
+    }
+
+    private CompletionStage<Boolean> spoolOrSend() {
+        if (spool == null || steps.items().sizeBytes() < SPOOLED_BYTES) {
+            return sendNext();
+        }
+        return spool.moveFrom(steps.items(), steps.shape()).thenApply(isMoved -> {
+            spool = isMoved ? spool : null;
+            hold.resize(steps.heldBytes());
+            return true;
+        });
     }
 
     private CompletionStage<Boolean> sendNext() {
@@ -61,7 +80,7 @@ final class StepRun {
 
     private void holdReply() {
         try {
-            room.hold(steps.heldBytes());
+            hold.resizeReply(steps.heldBytes());
         } catch (CommandException e) {
             steps.fail(e.reply());
         }

@@ -59,8 +59,13 @@ final class StrictDatabase implements Database {
     public CompletionStage<Reply> run(Requester caller, Scope scope, KeyProgram program) {
         if (scope.groups().size() > 1) {
             return scope.isSeparable()
-                    ? new DirectKeyspace(databases, number, (some, origin) -> send(caller, some, origin))
-                            .carryOut(caller, program)
+                    ? new DirectKeyspace(
+                                    databases,
+                                    number,
+                                    caller,
+                                    (some, origin) ->
+                                            caller.room().cover().thenCompose(_ -> send(caller, some, origin)))
+                            .carryOut(program)
                     : CompletableFuture.completedFuture(Errors.CROSSSLOT);
         }
         return transact(caller, scope, false, run -> caller.guard(() -> program.run(run)))

@@ -141,11 +141,15 @@ final class StrictRun implements Keyspace {
                 > 1) {
             return CompletableFuture.completedFuture(Collections.nCopies(commands.size(), Errors.CROSSSLOT));
         }
-        return load(keys).thenCompose(_ -> stamp(commands)).thenApply(_ -> {
-            Replies replies = new Replies(databases);
-            commands.forEach(command -> replies.add(execute(command).reply()));
-            return replies.list();
-        });
+        return caller.room()
+                .cover()
+                .thenCompose(_ -> load(keys))
+                .thenCompose(_ -> stamp(commands))
+                .thenApply(_ -> {
+                    Replies replies = new Replies(databases, caller);
+                    commands.forEach(command -> replies.add(execute(command).reply()));
+                    return replies.list();
+                });
     }
 
     /**

@@ -1,12 +1,13 @@
 package io.dotkv.redis.forward;
 
 import io.dotkv.commands.Reply;
-import io.dotkv.kernel.ByteBudget;
+import io.dotkv.kernel.MemoryAccount;
 import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.kernel.trace.TraceContext;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.database.Databases;
 import io.dotkv.redis.database.HostedCall;
+import io.dotkv.redis.database.ReplyRoom;
 import io.dotkv.redis.forward.ProgramOutcome.NotBegun;
 import io.dotkv.redis.forward.ProgramStreams.Receiver;
 import io.dotkv.redis.forward.ProgramStreams.Sender;
@@ -70,21 +71,19 @@ public final class ProgramHost {
             isFinishing = true;
             running++;
         }
-        leave(0);
+        leave();
         return finished;
     }
 
-    private synchronized boolean enter(long bytes) {
-        ByteBudget room = databases.room();
-        if (isFinishing || !room.tryTake(bytes)) {
+    private synchronized boolean enter(MemoryAccount.Reservation held, long bytes) {
+        if (isFinishing || !held.tryGrowTo(bytes)) {
             return false;
         }
         running++;
         return true;
     }
 
-    private void leave(long bytes) {
-        databases.room().release(bytes);
+    private void leave() {
         synchronized (this) {
             if (--running > 0 || !isFinishing) {
                 return;
@@ -165,22 +164,26 @@ public final class ProgramHost {
                 return;
             }
             NotBegun refusal = scripts.isEmpty() ? null : ports.scripts().admit(session, scripts, forwarded.scripts());
-            long bytes = PROGRAM_BYTES + program.sizeBytes();
-            if (refusal != null || !enter(bytes)) {
+            MemoryAccount.Reservation held = databases.settings().memory().requests().new Reservation();
+            if (refusal != null || !enter(held, PROGRAM_BYTES + program.sizeBytes())) {
                 hostedProgram.end(Objects.requireNonNullElse(refusal, NotBegun.UNABLE));
                 return;
             }
             hostedPrograms.put(run.id(), hostedProgram);
+            databases.countClients(1);
             var _ = session.caller().guard(() -> run(session, program)).thenAccept(reply -> {
                 hostedPrograms.remove(run.id());
                 hostedProgram.end(
-                        session.caller().isGivenBack()
+                        session.caller().isGivenBack() || reply.equals(ReplyRoom.NO_ROOM)
                                 ? NotBegun.UNABLE
                                 : new ProgramOutcome.Done(
                                         reply,
                                         session.caller().footprint(),
                                         ports.scripts().compiledFor(session)));
-                leave(bytes);
+                held.release();
+                session.caller().room().end();
+                databases.countClients(-1);
+                leave();
             });
         }
 
@@ -203,6 +206,7 @@ public final class ProgramHost {
             Session session = sessions.openFor(
                     hostedProgram, scheduler, new RequestContext(user, client::address, RPC, RPC, TraceContext.NONE));
             session.select(database);
+            session.caller().room().forwarded();
             session.caller().copies(client.copies());
             ProgramTicket ticket = forwarded.ticket();
             if (ticket != null) {
@@ -215,11 +219,18 @@ public final class ProgramHost {
             return session;
         }
 
+        /** The sender sends the scripts of a pipeline again that have no reply. */
+        private static Reply beforeLackOfRoom(Reply ofAll) {
+            List<Reply> each = ofAll instanceof Reply.Items some ? some.items() : List.of();
+            int count = each.indexOf(ReplyRoom.NO_ROOM);
+            return count < 0 ? ofAll : count == 0 ? ReplyRoom.NO_ROOM : Reply.array(each.subList(0, count));
+        }
+
         private static CompletionStage<Reply> run(Session session, ClientProgram program) {
             if (program.isTransaction()) {
                 return TransactionCommands.runForwarded(session, program);
             } else if (program.isPipeline()) {
-                return ScriptPipeline.run(session, program.requests());
+                return ScriptPipeline.run(session, program.requests()).thenApply(IncomingStream::beforeLackOfRoom);
             }
             Request request = program.requests().getFirst();
             return session.run(

@@ -6,7 +6,6 @@ import io.dotkv.commands.Doubles;
 import io.dotkv.commands.EventClass;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.set.ScoreAggregate;
-import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.redis.Request;
@@ -15,6 +14,7 @@ import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.CommandSpec.Flag;
 import io.dotkv.redis.session.CommandTable;
 import io.dotkv.redis.session.KeyPositions;
+import io.dotkv.redis.session.Session;
 import io.dotkv.redis.session.StepEvents;
 import java.util.Arrays;
 import java.util.List;
@@ -79,12 +79,8 @@ final class AlgebraRequest {
                 (kind == Kind.SET ? "s" : "z") + operator.name().toLowerCase(Locale.ROOT) + use.suffix,
                 -2 - stores - (isCounted ? 1 : 0),
                 isCounted ? new KeyPositions(stores, stores, stores, 1 + stores) : KeyPositions.range(1, -1, 1),
-                (session, request, keyspace) -> new AlgebraRequest(kind, operator, use)
-                        .run(
-                                request,
-                                request.after(stores),
-                                keyspace,
-                                session.databases().room()),
+                (session, request, keyspace) ->
+                        new AlgebraRequest(kind, operator, use).run(request, request.after(stores), keyspace, session),
                 use == Use.STORE ? Flag.WRITE : Flag.READONLY);
     }
 
@@ -92,7 +88,7 @@ final class AlgebraRequest {
      * Checks the options before the types of the keys for sets, and after them for sorted sets. A request with both
      * mistakes then gets the same error as in Valkey.
      */
-    private CompletionStage<Reply> run(Request request, List<Bytes> words, Keyspace keyspace, ByteBudget room) {
+    private CompletionStage<Reply> run(Request request, List<Bytes> words, Keyspace keyspace, Session session) {
         boolean isCounted = kind == Kind.SORTED_SET || use == Use.CARD;
         sources = isCounted ? words.subList(1, 1 + countOf(request.name(), words)) : words;
         weights = sources.stream().mapToDouble(_ -> 1).toArray();
@@ -101,7 +97,7 @@ final class AlgebraRequest {
         return Described.all(sources, keyspace).thenCompose(all -> {
             all.forEach(each -> each.requireOneOf(Kind.SET, kind));
             readOptions(kind == Kind.SET ? List.of() : options);
-            return new SetAlgebra(this, keyspace, request.words().get(1), room).run(all);
+            return new SetAlgebra(this, keyspace, request.words().get(1), session).run(all);
         });
     }
 

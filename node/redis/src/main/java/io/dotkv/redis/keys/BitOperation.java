@@ -44,18 +44,18 @@ final class BitOperation {
         Key target = KeyNames.keyOf(request.words().get(2));
         Iterator<Command> reads =
                 EachKeyCommands.each(Verbs.GET, request.after(2)).iterator();
-        ReplyRoom room = new ReplyRoom(session.databases());
+        ReplyRoom.Hold hold = session.caller().room().hold();
         return Requester.repeat(() -> keyspace.require(reads.next()).thenApply(reply -> {
                     byte[] source = reply instanceof Reply.Bulk(Bytes string) ? string.array() : new byte[0];
                     if (source.length > bits.length()) {
-                        room.hold(source.length);
+                        hold.resizeReply(source.length);
                     }
                     bits.add(source);
                     return reads.hasNext();
                 }))
                 .thenCompose(_ -> store(bits.finish(), target, session, keyspace))
                 .thenApply(_ -> Reply.of(bits.length()))
-                .whenComplete((_, _) -> room.release());
+                .whenComplete((_, _) -> hold.close());
     }
 
     /**

@@ -96,6 +96,8 @@ final class DatabaseCopy {
 
     private CompletionStage<Reply> runNested() {
         Requester caller = session.caller();
+        // One of the two programs would run again after the other has written.
+        caller.room().neverGiveWay();
         boolean isSourceOuter = !caller.isStrict(source.database)
                 && (caller.isStrict(target.database) || source.database < target.database);
         CompletionStage<Reply> ended = isSourceOuter

@@ -88,7 +88,7 @@ final class DumpCommands {
     }
 
     private static CompletionStage<Reply> dumpAtOnce(Session session, Request request, Keyspace keyspace) {
-        PayloadBudget budget = new PayloadBudget(session.databases().room(), request.sizeBytes());
+        PayloadBudget budget = new PayloadBudget(session, request.sizeBytes());
         return describeToDump(request, keyspace)
                 .thenCompose(source -> source.kind() == null
                         ? CompletableFuture.<Reply>completedFuture(Reply.NIL)
@@ -107,7 +107,7 @@ final class DumpCommands {
     }
 
     private static CompletionStage<Reply> dump(Session session, Request request, Keyspace keyspace) {
-        PayloadBudget budget = new PayloadBudget(session.databases().room(), request.sizeBytes());
+        PayloadBudget budget = new PayloadBudget(session, request.sizeBytes());
         List<Element> all = new ArrayList<>();
         return describeToDump(request, keyspace)
                 .thenCompose(source -> source.read(keyspace, page -> {
@@ -120,8 +120,8 @@ final class DumpCommands {
 
     private static CompletionStage<Reply> restore(Session session, Request request, Keyspace keyspace) {
         RestoreWords asked = RestoreWords.parse(request.after(3));
-        PayloadBudget budget = new PayloadBudget(session.databases().room(), request.sizeBytes());
         Key key = KeyNames.checked(request.words().get(1));
+        PayloadBudget budget = new PayloadBudget(session, request.sizeBytes());
         long token = session.caller().random().nextLong();
         return session.caller()
                 .require(Access.Role.WRITE, KeyPositions.FIRST.in(request))
@@ -155,7 +155,7 @@ final class DumpCommands {
             if (request.sizeBytes() > SMALL_BYTES || session.caller().isStrict(session.database())) {
                 return null;
             }
-            PayloadBudget budget = new PayloadBudget(session.databases().room(), request.sizeBytes());
+            PayloadBudget budget = new PayloadBudget(session, request.sizeBytes());
             try {
                 RestoreWords asked = RestoreWords.parse(request.after(3));
                 Key key = KeyNames.checked(request.words().get(1));

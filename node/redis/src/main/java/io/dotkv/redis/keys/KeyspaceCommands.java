@@ -1,6 +1,7 @@
 package io.dotkv.redis.keys;
 
 import io.dotkv.commands.Glob;
+import io.dotkv.commands.PackedItems;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.Request;
@@ -13,12 +14,9 @@ import io.dotkv.redis.session.CommandTable;
 import io.dotkv.redis.session.Handler;
 import io.dotkv.redis.session.KeyPositions;
 import io.dotkv.redis.session.Session;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,19 +76,15 @@ final class KeyspaceCommands {
 
     private static CompletionStage<Reply> keys(Session session, Request request, @Nullable Keyspace program) {
         Bytes pattern = request.words().get(1);
-        List<Reply> found = new ArrayList<>();
-        AtomicLong foundBytes = new AtomicLong();
-        ReplyRoom room = new ReplyRoom(session.databases());
-        return KeyListing.around(session, pattern, program)
-                .forEach(page -> {
-                    for (Bytes key : page.matching(each -> Glob.matches(pattern, each.key()))) {
-                        found.add(Reply.of(key));
-                        foundBytes.addAndGet(Reply.weightBytes(found.getLast()));
-                    }
-                    room.hold(foundBytes.get());
-                    return CompletableFuture.completedFuture(null);
+        PackedItems found = new PackedItems();
+        KeyListing listing = KeyListing.around(session, pattern, program);
+        ReplyRoom.Hold hold = session.caller().room().hold();
+        return listing.forEach(page -> {
+                    page.matching(each -> Glob.matches(pattern, each.key())).forEach(key -> found.add(Reply.of(key)));
+                    hold.resizeReply(found.sizeBytes());
+                    return session.caller().room().cover();
                 })
-                .whenComplete((_, _) -> room.release())
+                .whenComplete((_, _) -> hold.close())
                 .thenApply(_ -> Reply.array(found));
     }
 

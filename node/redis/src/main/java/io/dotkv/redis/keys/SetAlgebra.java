@@ -3,16 +3,16 @@ package io.dotkv.redis.keys;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.set.ScoreAggregate;
-import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;
-import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.database.KeyNames;
 import io.dotkv.redis.database.Keyspace;
+import io.dotkv.redis.database.ReplyRoom;
 import io.dotkv.redis.database.Requester;
 import io.dotkv.redis.keys.AlgebraRequest.Operator;
 import io.dotkv.redis.keys.AlgebraRequest.Use;
+import io.dotkv.redis.session.Session;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -37,23 +37,24 @@ final class SetAlgebra {
     private final Bytes target;
     private final @Nullable Destination destination;
     private final LinkedHashMap<Bytes, Double> held = new LinkedHashMap<>();
-    private final ByteBudget room;
+    private final ReplyRoom.Hold hold;
     private final long maxBytes;
     private long heldBytes;
-    private long takenBytes;
+
     private long count;
 
     private record Source(Described key, double weight) {}
 
     /** @param target the key for a result that is stored */
-    SetAlgebra(AlgebraRequest asked, Keyspace keyspace, Bytes target, ByteBudget room) {
-        this.room = room;
-        this.maxBytes = Math.max(24 << 20, room.maxBytes() / 2);
+    SetAlgebra(AlgebraRequest asked, Keyspace keyspace, Bytes target, Session session) {
+        this.maxBytes = Math.max(
+                24 << 20, session.databases().settings().memory().replies().maxBytes() / 2);
         this.asked = asked;
         this.keyspace = keyspace;
         this.target = target;
         this.destination =
                 asked.use == Use.STORE ? new Destination(keyspace, KeyNames.keyOf(target), asked.kind, 0) : null;
+        this.hold = session.caller().room().hold();
     }
 
     CompletionStage<Reply> run(List<Described> keys) {
@@ -75,7 +76,7 @@ final class SetAlgebra {
                             .thenApply(_ -> read.hasNext());
                 })
                 .thenCompose(_ -> finish())
-                .whenComplete((_, _) -> room.release(takenBytes));
+                .whenComplete((_, _) -> hold.close());
     }
 
     private static SequencedMap<Bytes, Double> weighted(List<Element> page, Source source) {
@@ -119,12 +120,7 @@ final class SetAlgebra {
             heldBytes += held.containsKey(name) ? 0 : MEMBER_BYTES + name.length();
             held.merge(name, score, asked.aggregate::combine);
         });
-        if (heldBytes > Math.max(takenBytes, ByteBudget.SMALL_BYTES)) {
-            if (!room.tryTake(heldBytes - takenBytes, takenBytes)) {
-                throw Errors.noRoom("result", heldBytes, room);
-            }
-            takenBytes = heldBytes;
-        }
+        hold.resize(heldBytes);
         if (heldBytes <= maxBytes) {
             return CompletableFuture.completedFuture(true);
         } else if (destination == null || asked.sources.contains(target)) {

@@ -1,9 +1,12 @@
 package io.dotkv.redis.port;
 
+import io.dotkv.commands.PackedItems;
 import io.dotkv.commands.Reply;
+import io.dotkv.kernel.ClientMemory;
 import io.dotkv.net.HostPort;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.database.Errors;
+import io.dotkv.redis.database.ItemSpool;
 import io.dotkv.redis.port.PortStatistics.Cut;
 import io.dotkv.redis.resp.BadFrameException;
 import io.dotkv.redis.resp.ReplyEncoder;
@@ -25,6 +28,8 @@ import io.netty.handler.codec.DecoderException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -45,12 +50,11 @@ import org.slf4j.LoggerFactory;
  * <p>Threading: the event loop of the connection.
  */
 @SuppressWarnings("NullAway.Init") // Netty calls handlerAdded before anything else.
-public final class ClientConnection extends ChannelDuplexHandler implements ReplyChannel {
+public final class ClientConnection extends ChannelDuplexHandler
+        implements ReplyChannel, ItemSpool, FlowControl.FlowListener {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
     private static final long ENDING_POLL_MILLIS = 5;
-    private static final Reply NO_ROOM = Reply.Failed.notApplied(
-            "The node has no room for a request or reply of this size at present. (OVERLOADED)");
     private static final Reply UNREAD = Reply.Failed.notApplied(
             "The node has no room for more unread replies. Send shorter pipelines. (OVERLOADED)");
 
@@ -61,6 +65,7 @@ public final class ClientConnection extends ChannelDuplexHandler implements Repl
     private final long openedNanos = System.nanoTime();
     private final ClientProfile profile = new ClientProfile();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
+    private final IdentityHashMap<List<Reply>, SpooledItems> spooled = new IdentityHashMap<>(0);
     private RequestDecoder decoder = new RequestDecoder();
     private ChannelHandlerContext context;
     private Session session;
@@ -100,9 +105,10 @@ public final class ClientConnection extends ChannelDuplexHandler implements Repl
     @Override
     public void handlerAdded(ChannelHandlerContext added) {
         context = added;
-        replies = new ReplyBuffer(added, port.room().replies(), port.room().spool(), this::review);
+        ClientMemory memory = port.sessions().databases().settings().memory();
+        replies = new ReplyBuffer(added, memory.replies(), port.unsent(), port.spool(), this::review);
         encoder = new ReplyEncoder(replies);
-        flow = new FlowControl(added.channel(), port.room().requests(), replies, this::stalled);
+        flow = new FlowControl(added.channel(), memory, replies, this);
         session = port.sessions().open(this, new LoopScheduler(added.channel().eventLoop()), null);
         if (shard != null) {
             session.share(shard.connect(HostPort.parse(localAddress()).host()));
@@ -164,12 +170,11 @@ public final class ClientConnection extends ChannelDuplexHandler implements Repl
                 return;
             }
             session.submit(request);
+            flow.noteRequest();
             if (login.isStranger()) {
                 // A stranger, a client that has not logged in, may send only small requests. Run this request now: if
                 // it is AUTH, the next one is decoded with the larger limits of a user.
                 dispatch();
-            } else if (!flow.hasRoomFor(session.backlogBytes() + queuedBytes())) {
-                refuse(Cut.NO_ROOM, NO_ROOM);
             }
         }
     }
@@ -182,8 +187,19 @@ public final class ClientConnection extends ChannelDuplexHandler implements Repl
         }
     }
 
-    private void stalled() {
-        if (state != State.READING || !flow.isPaused() || !wasUnwritable) {
+    @Override
+    public void granted() {
+        account();
+    }
+
+    @Override
+    public boolean isWorking() {
+        return session.isRunning() && !session.isBlocked();
+    }
+
+    @Override
+    public void stalled(boolean isInTheWay) {
+        if (isInTheWay || state != State.READING || !flow.isPaused() || !wasUnwritable) {
             cut(Cut.SLOW_CLIENT);
             return;
         }
@@ -200,9 +216,6 @@ public final class ClientConnection extends ChannelDuplexHandler implements Repl
         }
         try {
             login.bytes().requireRoom();
-            if (!flow.hasRoomFor(decoder.heldBytes())) {
-                refuse(Cut.NO_ROOM, NO_ROOM);
-            }
         } catch (DeniedException denial) {
             login.record(denial);
             refuse(Cut.NO_ROOM, ClientLogin.errorOf(denial));
@@ -228,48 +241,62 @@ public final class ClientConnection extends ChannelDuplexHandler implements Repl
         if (state == State.FLUSHING || state == State.CLOSED) {
             return;
         }
-        boolean isRead = command != null && command.has(CommandSpec.Flag.READONLY);
-        Reply sent = isRead && !replies.hasRoomFor(Reply.weightBytes(reply)) ? NO_ROOM : reply;
         if (!isPush) {
-            port.statistics().answered(command, sent);
+            port.statistics().answered(command, reply);
         }
         if (login.isStranger() && Errors.hasCode(reply, "NOAUTH")) {
             login.recordRefusal();
         }
-        if (holdsTooMuch(isPush, isRead)) {
+        if (holdsTooMuch(isPush)) {
             cut(Cut.SLOW_CLIENT);
         } else if (isPush || profile.takes(command)) {
-            encode(sent, isRead);
+            encode(reply, isPush);
         }
     }
 
-    /** A write has run, so no error can replace its reply. Without memory for that, the connection is closed. */
-    private void encode(Reply reply, boolean isKnownToFit) {
-        if (!isKnownToFit && !replies.mayOverdrawBy(Reply.weightBytes(reply))) {
-            cut(Cut.NO_ROOM);
-            return;
-        }
+    private void encode(Reply reply, boolean isPush) {
         try {
-            encoder.write(reply, session.protocol() == 3);
+            if (reply instanceof Reply.Items rest && !spooled.isEmpty() && spooled.containsKey(rest.items())) {
+                spooled.remove(rest.items()).write(rest, session.protocol() == 3, replies);
+            } else {
+                encoder.write(reply, session.protocol() == 3);
+            }
             replies.flushSoon();
+            if (replies.isOverdrawn(isPush)) {
+                cut(Cut.NO_ROOM);
+            }
         } catch (OutOfMemoryError noNetworkMemory) {
             exceptionCaught(context, noNetworkMemory);
         }
     }
 
-    /**
-     * Whether the unsent replies take so much memory that the connection must be closed. A client that has not logged
-     * in may leave only a few bytes unread. For other clients, commands usually wait until earlier replies are read,
-     * and a read whose reply is too large gets an error instead. But pushed messages can neither wait nor be refused,
-     * and a write has already run when its reply comes. These close the connection if it holds many unsent bytes, and
-     * the replies of all connections are far above their common budget. A pushed message also closes it above
-     * {@link ReplyBuffer#MAX_BYTES}.
-     */
-    private boolean holdsTooMuch(boolean isPush, boolean isRead) {
+    /** Commands wait until their client reads, but messages cannot. A stranger may leave only a few bytes unread. */
+    private boolean holdsTooMuch(boolean isPush) {
         if (login.isStranger()) {
             return replies.unsentBytes() > FlowControl.SMALL_BYTES;
         }
-        return (isPush && replies.unsentBytes() > ReplyBuffer.MAX_BYTES) || (!isRead && replies.isOverdrawn());
+        return isPush && replies.unsentBytes() > ReplyBuffer.MAX_BYTES;
+    }
+
+    @Override
+    public ItemSpool spool() {
+        return this;
+    }
+
+    @Override
+    public CompletionStage<Boolean> moveFrom(PackedItems items, Reply.Shape shape) {
+        return state == State.CLOSED
+                ? CompletableFuture.completedFuture(false)
+                : spooled.computeIfAbsent(items, _ -> new SpooledItems(port.spool()))
+                        .moveFrom(items, shape, session.protocol() == 3, context.executor());
+    }
+
+    @Override
+    public void clearSpool() {
+        if (!spooled.isEmpty()) {
+            spooled.values().forEach(SpooledItems::discard);
+            spooled.clear();
+        }
     }
 
     @Override
@@ -394,7 +421,8 @@ public final class ClientConnection extends ChannelDuplexHandler implements Repl
         if (state == State.CLOSED) {
             return;
         }
-        flow.update(session.backlogBytes(), decoder.heldBytes(), queuedBytes(), login.bytes());
+        login.bytes().hold(session.backlogBytes() + decoder.heldBytes() + queuedBytes() + replies.heldBytes());
+        flow.update(session.backlogBytes(), decoder.announcedBytes(), queuedBytes(), login.bytes());
         connection.setBusy(!session.isIdle()
                 || decoder.heldBytes() + replies.unsentBytes() > 0
                 || session.isSubscribed()
@@ -411,6 +439,7 @@ public final class ClientConnection extends ChannelDuplexHandler implements Repl
         session.close();
         login.end();
         replies.discard();
+        clearSpool();
         flow.release();
         port.remove(context.channel().eventLoop(), this);
         closed.complete(null);

@@ -29,7 +29,8 @@ public final class RedisPort implements SidePort.Protocol {
     private final Sessions sessions;
     private final ClientApi api;
     private final NodeSecurity security;
-    private final Room room;
+    private final SpoolSpace spool;
+    private final ByteBudget unsent = new ByteBudget(Long.MAX_VALUE);
     private final PortStatistics statistics = new PortStatistics();
     private final AtomicLong ids = new AtomicLong();
     private volatile @Nullable LocalShard openShard;
@@ -37,20 +38,12 @@ public final class RedisPort implements SidePort.Protocol {
     /** Each set belongs to its loop. */
     private final Map<EventLoop, Set<ClientConnection>> open = new ConcurrentHashMap<>();
 
-    /**
-     * What all connections may hold.
-     *
-     * @param requests counts the commands that have been read and not answered
-     * @param replies counts what has not gone out, and is in memory
-     * @param spool takes the replies of clients that send a long pipeline before they read
-     */
-    public record Room(ByteBudget requests, ByteBudget replies, SpoolSpace spool) {}
-
-    public RedisPort(Sessions sessions, ClientApi api, NodeSecurity security, Room room) {
+    /** @param spool takes unread replies that cannot stay in memory */
+    public RedisPort(Sessions sessions, ClientApi api, NodeSecurity security, SpoolSpace spool) {
         this.sessions = sessions;
         this.api = api;
         this.security = security;
-        this.room = room;
+        this.spool = spool;
     }
 
     @Override
@@ -108,11 +101,13 @@ public final class RedisPort implements SidePort.Protocol {
     void add(EventLoop loop, ClientConnection client) {
         open.computeIfAbsent(loop, _ -> new HashSet<>()).add(client);
         statistics.opened();
+        sessions.databases().countClients(1);
     }
 
     void remove(EventLoop loop, ClientConnection client) {
         Objects.requireNonNull(open.get(loop)).remove(client);
         statistics.closed();
+        sessions.databases().countClients(-1);
     }
 
     Sessions sessions() {
@@ -127,7 +122,12 @@ public final class RedisPort implements SidePort.Protocol {
         return security;
     }
 
-    Room room() {
-        return room;
+    /** Counts the encoded replies and messages in memory that wait for their sockets. */
+    ByteBudget unsent() {
+        return unsent;
+    }
+
+    SpoolSpace spool() {
+        return spool;
     }
 }

@@ -1,6 +1,7 @@
 package io.dotkv.redis.port;
 
 import io.dotkv.kernel.ByteBudget;
+import io.dotkv.kernel.MemoryAccount;
 import io.dotkv.redis.resp.ReplyEncoder;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -20,11 +21,15 @@ final class ReplyBuffer implements ReplyEncoder.Sink {
     /** With so much waiting in memory no command begins, and with so much unsent a subscriber is closed. */
     static final int MAX_BYTES = 8 << 20;
 
+    /** Above the largest reply of the smallest node. */
+    private static final long LEAST_OVERDRAFT_BYTES = 48 << 20;
+
     private static final int FIRST_BYTES = 512;
     private static final int CHUNK_BYTES = ReplyQueue.CHUNK_BYTES;
 
     private final ChannelHandlerContext context;
-    private final ByteBudget budget;
+    private final MemoryAccount account;
+    private final ByteBudget unsentOfAll;
     private final Runnable onSent;
     private final Runnable endOfTurn = this::endTurn;
     private final ReplyQueue queue;
@@ -36,14 +41,20 @@ final class ReplyBuffer implements ReplyEncoder.Sink {
     private record Mark(long bytes, CompletableFuture<Boolean> isSent) {}
 
     /**
-     * @param budget of all connections
+     * @param account of all connections
      * @param onSent is told in a task of its own that replies have been given to the socket, or have left it late
      */
-    ReplyBuffer(ChannelHandlerContext context, ByteBudget budget, SpoolSpace space, Runnable onSent) {
+    ReplyBuffer(
+            ChannelHandlerContext context,
+            MemoryAccount account,
+            ByteBudget unsentOfAll,
+            SpoolSpace space,
+            Runnable onSent) {
+        this.unsentOfAll = unsentOfAll;
         this.context = context;
-        this.budget = budget;
+        this.account = account;
         this.onSent = onSent;
-        this.queue = new ReplyQueue(context, budget, space, this::flushSoon);
+        this.queue = new ReplyQueue(context, account, unsentOfAll, space, this::flushSoon);
     }
 
     long unsentBytes() {
@@ -74,8 +85,8 @@ final class ReplyBuffer implements ReplyEncoder.Sink {
     }
 
     /** See {@link ReplyQueue#spool}. */
-    void spool() {
-        queue.spool();
+    boolean spool() {
+        return queue.spool();
     }
 
     /** See {@link ReplyQueue#retry}. */
@@ -87,26 +98,24 @@ final class ReplyBuffer implements ReplyEncoder.Sink {
     /** Whether more commands may begin. When the memory is scarce, a client has to read first. */
     boolean isWritable() {
         long waiting = heldBytes() - queue.socketBytes();
-        return waiting < (budget.heldBytes() < budget.maxBytes() / 2 ? MAX_BYTES : ByteBudget.SMALL_BYTES);
+        return waiting < (account.isHalfFull() ? ByteBudget.SMALL_BYTES : MAX_BYTES);
     }
 
-    /** Whether a reply of about this size fits the budget. A small one does, and so does that of the only holder. */
-    boolean hasRoomFor(long bytes) {
-        long all = budget.heldBytes();
-        return heldBytes() + bytes <= ByteBudget.SMALL_BYTES || all <= heldBytes() || all + bytes <= budget.maxBytes();
-    }
-
-    /** Whether it holds much while the budget is exceeded by half. */
-    boolean isOverdrawn() {
-        return heldBytes() > CHUNK_BYTES && budget.heldBytes() > budget.maxBytes() + budget.maxBytes() / 2;
+    /** See {@link MemoryAccount.Reservation#isInTheWay}. */
+    boolean isInTheWay() {
+        return queue.isInTheWay();
     }
 
     /**
-     * Whether a reply of about this size may exceed the budget. Three budgets leave a quarter of the network memory to
-     * other work.
+     * Whether it has to make room at once, because the unsent bytes of all connections are far above their limit. Only
+     * messages, and replies that were not reserved, can cause that.
      */
-    boolean mayOverdrawBy(long bytes) {
-        return hasRoomFor(bytes) || budget.heldBytes() + bytes <= 3 * budget.maxBytes();
+    boolean isOverdrawn(boolean isAfterMessage) {
+        long limit = account.maxBytes();
+        return queue.waitingBytes() > CHUNK_BYTES
+                && unsentOfAll.heldBytes() - limit
+                        > (isAfterMessage ? limit / 2 : Math.max(2 * limit, LEAST_OVERDRAFT_BYTES))
+                && isInTheWay();
     }
 
     @Override
@@ -114,9 +123,18 @@ final class ReplyBuffer implements ReplyEncoder.Sink {
         if (chunk.maxWritableBytes() < bytes) {
             boolean isFirst = !chunk.isReadable();
             write();
-            chunk = context.alloc().ioBuffer(isFirst ? Math.max(bytes, FIRST_BYTES) : CHUNK_BYTES, CHUNK_BYTES);
+            // What has to wait stays in the heap, where it was reserved.
+            chunk = queue.socketBytes() + queue.fileBytes() + queue.waitingBytes() > 0
+                    ? Unpooled.buffer(isFirst ? bytes : CHUNK_BYTES, CHUNK_BYTES)
+                    : context.alloc().ioBuffer(isFirst ? Math.max(bytes, FIRST_BYTES) : CHUNK_BYTES, CHUNK_BYTES);
         }
         return chunk;
+    }
+
+    /** Appends so many bytes of a file, and closes the file when they are sent. */
+    void add(SpoolFile file, long bytes) {
+        write();
+        queue.add(file, bytes);
     }
 
     /** Sends what it has after the tasks that the loop has now. */

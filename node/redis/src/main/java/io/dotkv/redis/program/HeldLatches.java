@@ -173,6 +173,10 @@ final class HeldLatches {
         hasWritten = true;
     }
 
+    boolean hasWritten() {
+        return hasWritten;
+    }
+
     /** Sets a time at which the latches are released in any case. Later steps then fail with this error. */
     void endAt(long nanos, String error) {
         requireHeld();

@@ -551,6 +551,11 @@ public final class ProgramRun {
         return !hasCommitted;
     }
 
+    /** Whether a commit has begun, whatever its outcome. */
+    public boolean mayHaveCommitted() {
+        return latches.hasWritten();
+    }
+
     /** The keys with changes since the last commit; null unless the run is atomic, not shared, and has not failed. */
     public @Nullable List<Key> uncommittedKeys() {
         return isAtomic() && !isShared && !hasFailed() ? uncommitted.writtenKeys() : null;

@@ -3,9 +3,10 @@ package io.dotkv.redis.rdb;
 import io.dotkv.commands.Allowance;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.rdb.ValueBudget;
-import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.collections.Element;
-import io.dotkv.redis.database.Errors;
+import io.dotkv.redis.database.ReplyRoom;
+import io.dotkv.redis.session.Session;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Bounds one value that a command builds in memory, and takes its memory from that of the node. One thread at a time.
@@ -17,7 +18,8 @@ public final class PayloadBudget implements ValueBudget {
 
     private static final int ELEMENT_OVERHEAD_BYTES = 128;
 
-    private final ByteBudget room;
+    private final ReplyRoom.@Nullable Hold hold;
+    private final long maxBytes;
     private final long requestBytes;
     private long elements;
     private long elementBytes;
@@ -25,8 +27,17 @@ public final class PayloadBudget implements ValueBudget {
     private long takenBytes;
 
     /** @param requestBytes what the request of the command holds of the same memory */
-    public PayloadBudget(ByteBudget room, long requestBytes) {
-        this.room = room;
+    public PayloadBudget(Session session, long requestBytes) {
+        this(
+                session.caller().room().hold(),
+                session.databases().settings().memory().replies().maxBytes(),
+                requestBytes);
+    }
+
+    /** @param hold null to check only the limits */
+    public PayloadBudget(ReplyRoom.@Nullable Hold hold, long maxBytes, long requestBytes) {
+        this.hold = hold;
+        this.maxBytes = maxBytes;
         this.requestBytes = requestBytes;
     }
 
@@ -57,15 +68,20 @@ public final class PayloadBudget implements ValueBudget {
     }
 
     private void take(long bytes) {
-        if (!room.tryTake(bytes, takenBytes)) {
-            throw Errors.noRoom("value", requestBytes + takenBytes + bytes, room);
+        if (requestBytes + takenBytes + bytes > maxBytes) {
+            throw new CommandException("ERR the value needs more than the " + (maxBytes >> 20)
+                    + " MiB that this node has for requests: work in parts, or raise --memory-mib");
         }
         takenBytes += bytes;
+        if (hold != null) {
+            hold.resize(takenBytes);
+        }
     }
 
     /** Gives the memory back. */
     public void release() {
-        room.release(takenBytes);
-        takenBytes = 0;
+        if (hold != null) {
+            hold.close();
+        }
     }
 }

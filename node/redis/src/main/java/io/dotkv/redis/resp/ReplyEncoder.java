@@ -42,21 +42,30 @@ public final class ReplyEncoder {
             case Reply.Real(double value) when isResp3 -> line(',', Doubles.format(value));
             case Reply.Real(double value) ->
                 bulk(Bytes.utf8(Doubles.format(value)).array());
-            case Reply.Items(Reply.Shape shape, List<Reply> items) -> items(shape.in(isResp3), items, isResp3);
+            case Reply.Items(Reply.Shape shape, List<Reply> items) -> {
+                writeCount(shape, items.size(), isResp3);
+                writeItems(shape, items, isResp3);
+            }
         }
     }
 
-    private void items(Reply.Shape shape, List<Reply> items, boolean isResp3) {
-        switch (shape) {
-            case ARRAY -> head('*', items.size());
-            case SET -> head('~', items.size());
-            case PUSH -> head('>', items.size());
-            case MAP, PAIRED_MAP -> head('%', items.size() / 2);
-            case PAIRS -> head('*', items.size() / 2);
+    /** Begins a reply with so many items. */
+    public void writeCount(Reply.Shape shape, long items, boolean isResp3) {
+        switch (shape.in(isResp3)) {
+            case ARRAY -> head('*', items);
+            case SET -> head('~', items);
+            case PUSH -> head('>', items);
+            case MAP, PAIRED_MAP -> head('%', items / 2);
+            case PAIRS -> head('*', items / 2);
         }
+    }
+
+    /** Writes some of those items, in whole pairs if the shape has pairs. */
+    public void writeItems(Reply.Shape shape, List<Reply> items, boolean isResp3) {
+        boolean hasPairs = shape.in(isResp3) == Reply.Shape.PAIRS;
         int index = 0;
         for (Reply item : items) {
-            if (shape == Reply.Shape.PAIRS && index++ % 2 == 0) {
+            if (hasPairs && index++ % 2 == 0) {
                 head('*', 2);
             }
             write(item, isResp3);

@@ -58,6 +58,11 @@ public final class RequestDecoder {
         return wordsBytes + word.length + line.length - SHORT_LINE_BYTES;
     }
 
+    /** The same when its present word has arrived. */
+    public long announcedBytes() {
+        return heldBytes() + Math.max(0, wordLength - word.length);
+    }
+
     /**
      * Reads up to the end of the next request; null if the input ends before.
      *

@@ -157,8 +157,7 @@ final class FunctionCommands {
         CommandException.unless(
                 policy.matches("append|replace|flush"),
                 "ERR Wrong restore policy given, value should be either FLUSH, APPEND or REPLACE.");
-        PayloadBudget budget =
-                new PayloadBudget(session.databases().room(), words.getFirst().length());
+        PayloadBudget budget = new PayloadBudget(session, words.getFirst().length());
         return CompletableFuture.completedFuture(words.getFirst())
                 .thenCompose(payload -> LibraryCompiler.compile(runner, session, sourcesIn(payload, budget)))
                 .thenCompose(added -> store.change(session, before -> restored(before, added, policy)))

@@ -81,7 +81,9 @@ final class ScriptBudget {
         this.arrivedNanos = clocks.nanos();
         this.readCpuAtNanos = arrivedNanos - READING_LASTS_NANOS;
         if (!use(UNIT_BYTES)) {
-            throw new CommandException("BUSY too many scripts are running on this node; try again" + MORE_MEMORY);
+            String error = Errors.TOO_MANY_SCRIPTS + "; try again" + MORE_MEMORY;
+            onLimit.accept(error);
+            throw new CommandException(error);
         }
     }
 
@@ -174,9 +176,7 @@ final class ScriptBudget {
             case TOTAL_TIME -> "ERR the script has run for more than " + millis(limits.totalNanos()) + LESS_WORK;
             case OWN_MEMORY ->
                 "OOM the script needs more than " + limits.memoryOfOneBytes() + " bytes" + LESS_WORK + MORE_MEMORY;
-            case SHARED_MEMORY ->
-                "OOM the scripts of this node need more than " + limits.memoryBytes() + " bytes; try again"
-                        + MORE_MEMORY;
+            case SHARED_MEMORY -> Errors.SCRIPTS_LACK_MEMORY + limits.memoryBytes() + " bytes; try again" + MORE_MEMORY;
         };
         if (what != Excess.KILLED) {
             onLimit.accept(error);

@@ -181,13 +181,16 @@ final class Dispatcher {
             return false;
         }
         startWork();
+        session.caller().spool(session.connection().spool());
         finish(node.databases().get(session.database()).run(session.caller(), commands), all -> {
+            session.caller().spool(null);
             long shareNanos = spentNanos() / all.size();
             for (int at = 0; at < all.size(); at++) {
                 Reply reply = all.get(at).reply();
                 boolean isOk = specs.get(at).handler() instanceof Handler.Batchable && !(reply instanceof Reply.Failed);
                 end(isOk ? Reply.OK : reply, specs.get(at), shareNanos);
             }
+            session.connection().clearSpool();
         });
         return true;
     }
@@ -245,6 +248,7 @@ final class Dispatcher {
         try {
             if (defect == null) {
                 answer.accept(value);
+                session.caller().room().end();
                 while (!afterReply.isEmpty()) {
                     afterReply.removeLast().run();
                 }

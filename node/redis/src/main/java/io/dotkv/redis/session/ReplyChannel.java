@@ -2,6 +2,7 @@ package io.dotkv.redis.session;
 
 import io.dotkv.commands.Reply;
 import io.dotkv.redis.Request;
+import io.dotkv.redis.database.ItemSpool;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,14 @@ public interface ReplyChannel {
     default void push(Reply message) {
         send(message, null);
     }
+
+    /** Null if long replies have to stay in memory. */
+    default @Nullable ItemSpool spool() {
+        return null;
+    }
+
+    /** Drops what the {@link #spool} has of replies that were not sent. */
+    default void clearSpool() {}
 
     /** Ends a run of replies. The {@linkplain Session#backlogBytes backlog} may have shrunk. */
     void flush();

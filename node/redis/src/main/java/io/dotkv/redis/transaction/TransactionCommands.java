@@ -2,7 +2,7 @@ package io.dotkv.redis.transaction;
 
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
-import io.dotkv.kernel.ByteBudget;
+import io.dotkv.kernel.MemoryAccount;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.session.ClientProgram;
 import io.dotkv.redis.session.CommandSpec;
@@ -99,9 +99,8 @@ public final class TransactionCommands {
         if (queue.lacksRoom()) {
             throw new CommandException("EXECABORT Transaction discarded because of: " + Reply.OOM.text());
         }
-        ByteBudget room = session.databases().room();
-        long bytes = queue.sizeBytes();
-        room.add(bytes);
-        return session.caller().guard(run::start).whenComplete((_, _) -> room.release(bytes));
+        MemoryAccount.Reservation held = session.databases().settings().memory().requests().new Reservation();
+        held.resize(queue.sizeBytes());
+        return session.caller().guard(run::start).whenComplete((_, _) -> held.release());
     }
 }

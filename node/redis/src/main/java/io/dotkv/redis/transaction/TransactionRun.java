@@ -95,6 +95,10 @@ final class TransactionRun {
             long millis = session.databases().clock().wallMillis();
             return inOrder(commands -> runApart(commands, millis), each -> runApart(each, millis));
         }
+        if (scope.writes() && !watched.keys().isEmpty()) {
+            // The undone writes would end the transaction's own watch.
+            session.caller().room().neverGiveWay();
+        }
         boolean isOneStep = all.stream().allMatch(each -> each.command().onOneKey(each.request()) != null);
         Scope latched = isOneStep && !watched.keys().isEmpty() ? scope : scope.ofTransaction(isOneStep);
         if (used.isEmpty() && watched.keys().isEmpty()) {
@@ -155,7 +159,7 @@ final class TransactionRun {
             Function<Queued, CompletionStage<Reply>> runOther) {
         // A transaction runs again from its beginning after a conflict, so undo any SELECT of the earlier run.
         session.select(selectedBefore);
-        Replies replies = new Replies(session.databases());
+        Replies replies = new Replies(session.databases(), session.caller());
         return Requester.repeat(() -> {
                     List<Queued> rest = all.subList(replies.size(), all.size());
                     if (rest.isEmpty()) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.ClientMemory;
+import io.dotkv.kernel.MemoryAccount;
 import io.dotkv.redis.resp.ReplyEncoder;
 import io.dotkv.security.BytesInFlight;
 import io.netty.buffer.ByteBuf;
@@ -16,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -26,11 +29,34 @@ class FlowControlTest {
 
     private final Deque<ChannelPromise> unread = new ArrayDeque<>();
     private final EmbeddedChannel channel = new EmbeddedChannel(new SlowSocket(), new ChannelOutboundHandlerAdapter());
-    private final ByteBudget requests = new ByteBudget(32 * MIB);
-    private final ByteBudget unsent = new ByteBudget(32 * MIB);
+    private final ClientMemory memory = new ClientMemory(32 * MIB, 32 * MIB);
+    private final MemoryAccount requests = memory.requests();
+    private final MemoryAccount.Reservation other = requests.new Reservation();
+    private final ByteBudget unsent = new ByteBudget(Long.MAX_VALUE);
     private final SpoolSpace noDisk = new SpoolSpace(Path.of(""), new ByteBudget(0), 0, Runnable::run);
-    private final ReplyBuffer replies = new ReplyBuffer(channel.pipeline().lastContext(), unsent, noDisk, () -> {});
-    private final FlowControl flow = new FlowControl(channel, requests, replies, channel::finishAndReleaseAll);
+    private final ReplyBuffer replies =
+            new ReplyBuffer(channel.pipeline().lastContext(), memory.replies(), unsent, noDisk, () -> {});
+    private final FlowControl flow = new FlowControl(channel, memory, replies, new Closing());
+    private Runnable lastUpdate = () -> {};
+
+    private final class Closing implements FlowControl.FlowListener {
+        @Override
+        public void granted() {
+            lastUpdate.run();
+        }
+
+        @Override
+        public void stalled(boolean isInTheWay) {
+            channel.finishAndReleaseAll();
+            flow.release();
+            replies.discard();
+        }
+
+        @Override
+        public boolean isWorking() {
+            return false;
+        }
+    }
 
     private final class SlowSocket extends ChannelOutboundHandlerAdapter {
         @Override
@@ -41,7 +67,8 @@ class FlowControlTest {
     }
 
     private void hold(long backlog, long part) {
-        flow.update(backlog, part, 0, BytesInFlight.UNLIMITED);
+        lastUpdate = () -> flow.update(backlog, part, 0, BytesInFlight.UNLIMITED);
+        lastUpdate.run();
     }
 
     private void answer(int bytes) {
@@ -51,8 +78,8 @@ class FlowControlTest {
 
     private void pass(int seconds) {
         channel.freezeTime();
-        for (int second = 0; second < seconds; second++) {
-            channel.advanceTimeBy(1, TimeUnit.SECONDS);
+        for (int tick = 0; tick < seconds * FlowControl.TICKS_OF_SECOND; tick++) {
+            channel.advanceTimeBy(1_000 / FlowControl.TICKS_OF_SECOND, TimeUnit.MILLISECONDS);
             channel.runPendingTasks();
         }
     }
@@ -72,7 +99,7 @@ class FlowControlTest {
         hold(MIB, 0);
         assertThat(channel.config().isAutoRead()).isTrue();
 
-        requests.add(16 * MIB);
+        other.resize(16 * MIB);
         hold(MIB, 0);
         assertThat(channel.config().isAutoRead()).isFalse();
         hold(0, MIB);
@@ -85,12 +112,72 @@ class FlowControlTest {
     }
 
     @Test
-    void whenTheMemoryIsUsedUpOnlySmallRequestsAndRepliesPass() {
-        requests.add(33 * MIB);
-        unsent.add(33 * MIB);
+    void whenTheMemoryIsUsedUpALargeRequestWaitsInItsSocket() {
+        other.resize(33 * MIB);
+        hold(0, 100);
+        assertThat(channel.config().isAutoRead()).isTrue();
 
-        assertThat(List.of(flow.hasRoomFor(100), flow.hasRoomFor(MIB))).containsExactly(true, false);
-        assertThat(List.of(replies.hasRoomFor(100), replies.hasRoomFor(MIB))).containsExactly(true, false);
+        hold(0, MIB);
+        pass(2 * FlowControl.STALL_SECONDS);
+        assertThat(channel.config().isAutoRead()).isFalse();
+
+        other.release();
+        channel.runPendingTasks();
+        assertThat(List.of(channel.isOpen(), channel.config().isAutoRead())).containsOnly(true);
+        assertThat(requests.heldBytes()).isEqualTo(MIB);
+    }
+
+    @Test
+    void theNextRequestOfAPipelineWaitsBehindOthers() {
+        hold(0, 33 * MIB);
+        CompletableFuture<Void> turn = other.growTo(33 * MIB);
+
+        flow.noteRequest();
+        hold(0, 33 * MIB);
+
+        assertThat(turn).isCompleted();
+        assertThat(channel.config().isAutoRead()).isFalse();
+    }
+
+    @Test
+    void anIdleTransactionIsClosedOnlyIfOthersWaitForItsMemory() {
+        flow.update(0, 0, 33 * MIB, BytesInFlight.UNLIMITED);
+        pass(2 * FlowControl.STALL_SECONDS);
+        assertThat(channel.isOpen()).isTrue();
+
+        CompletableFuture<Void> turn = other.growTo(MIB);
+        pass(FlowControl.URGENT_STALL_SECONDS + 1);
+
+        assertThat(channel.isOpen()).isFalse();
+        assertThat(turn).isCompleted();
+    }
+
+    @Test
+    void withoutADiskAClientThatDoesNotReadMakesRoomForOthers() {
+        answer(33 * MIB);
+        channel.runPendingTasks();
+        hold(0, 0);
+        CompletableFuture<Void> turn = memory.replies().new Reservation().growTo(MIB);
+        assertThat(turn).isNotDone();
+
+        pass(FlowControl.URGENT_STALL_SECONDS + 1);
+
+        assertThat(turn).isCompleted();
+    }
+
+    @Test
+    void whenMessagesOverdrawTheMemoryOnlyThoseWhoHoldMuchHaveToGo() {
+        MemoryAccount.Reservation hanging = memory.replies().new Reservation();
+        hanging.resize(49 * MIB);
+        unsent.add(49 * MIB);
+        answer(MIB);
+        assertThat(replies.isOverdrawn(true)).isFalse();
+
+        hanging.resize(MIB / 2);
+        unsent.release(49 * MIB - MIB / 2);
+        answer(48 * MIB);
+        assertThat(List.of(replies.isOverdrawn(true), replies.isOverdrawn(false)))
+                .containsExactly(true, false);
     }
 
     @Test

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.ByteBudget;
+import io.dotkv.kernel.ClientMemory;
+import io.dotkv.kernel.MemoryAccount;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.system.SystemClock;
+import io.dotkv.redis.database.AgreedSettings;
 import io.dotkv.redis.database.DatabaseSettings;
 import io.dotkv.redis.database.Databases;
 import io.dotkv.redis.session.CommandSpec;
@@ -57,8 +60,8 @@ class LongPipelineTest {
     private static final String REFUSAL =
             "-TRYAGAIN The node has no room for more unread replies. Send shorter pipelines. (OVERLOADED)";
 
-    private final ByteBudget requests = new ByteBudget(MIB);
-    private final ByteBudget replies = new ByteBudget(MIB);
+    private final MemoryAccount requests = new MemoryAccount(MIB);
+    private final MemoryAccount replies = new MemoryAccount(MIB);
     private final Deque<Runnable> diskTasks = new ArrayDeque<>();
     private final Deque<ChannelPromise> unread = new ArrayDeque<>();
     private final StringBuilder received = new StringBuilder();
@@ -66,6 +69,9 @@ class LongPipelineTest {
     private ByteBudget disk = new ByteBudget(64 * MIB);
     private int sent;
     private int ran;
+
+    @SuppressWarnings("NullAway.Init") // Each test connects first.
+    private RedisPort port;
 
     @TempDir
     Path folder;
@@ -92,15 +98,14 @@ class LongPipelineTest {
                 api,
                 new SystemClock(),
                 new SeededRandom(1),
-                new DatabaseSettings(Consistency.ONE, 1, MIB, Long.MAX_VALUE),
+                new DatabaseSettings(
+                        Consistency.ONE, 1, MIB, new ClientMemory(requests, replies), AgreedSettings.DEFAULT),
                 Databases.Listeners.NONE));
         sessions.commands().add(CommandSpec.local("echo", 2, (_, request) -> {
             ran++;
             return CompletableFuture.completedFuture(Reply.of(request.words().get(1)));
         }));
-        RedisPort.Room room =
-                new RedisPort.Room(requests, replies, new SpoolSpace(spool, disk, freeBytes, diskTasks::add));
-        RedisPort port = new RedisPort(sessions, api, noSecurity(), room);
+        port = new RedisPort(sessions, api, noSecurity(), new SpoolSpace(spool, disk, freeBytes, diskTasks::add));
         OpenConnection connection = admitted();
         channel.freezeTime();
         channel.pipeline().addLast(new Socket(), port.serve(connection));
@@ -151,7 +156,7 @@ class LongPipelineTest {
         for (work(); sent < REQUESTS && channel.config().isAutoRead(); work()) {
             echo(word(sent++));
 
-            assertThat(List.of(requests.isExceeded(), replies.isExceeded())).containsOnly(false);
+            assertThat(List.of(requests.isFull(), replies.isFull())).containsOnly(false);
         }
     }
 
@@ -163,8 +168,8 @@ class LongPipelineTest {
     }
 
     private void pass(int seconds) {
-        for (int second = 0; second < seconds; second++) {
-            channel.advanceTimeBy(1, TimeUnit.SECONDS);
+        for (int tick = 0; tick < seconds * FlowControl.TICKS_OF_SECOND; tick++) {
+            channel.advanceTimeBy(1_000 / FlowControl.TICKS_OF_SECOND, TimeUnit.MILLISECONDS);
             work();
         }
     }
@@ -229,15 +234,14 @@ class LongPipelineTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"2, 100000, true", "3, 100, true", "3, 100000, false"})
-    void repliesThatCannotBeRefusedTakeAtMostThreeBudgets(long mibOfOthers, int bytes, boolean isSent)
-            throws IOException {
+    @CsvSource({"40, 2000000, true", "49, 100, true", "49, 2000000, false"})
+    void repliesWithoutAReservationAreBoundedToo(long mibOfOthers, int bytes, boolean isSent) throws IOException {
         connect(folder, 0);
-        replies.add(mibOfOthers * MIB);
-        echo("v".repeat(bytes));
-        replies.release(mibOfOthers * MIB);
+        port.unsent().add(mibOfOthers * MIB);
 
-        assertThat(readAll()).hasSize(isSent ? 1 : 0);
+        echo("v".repeat(bytes));
+
+        assertThat(readAll().contains("v".repeat(bytes))).isEqualTo(isSent);
         assertThat(channel.isOpen()).isEqualTo(isSent);
     }
 

@@ -9,7 +9,6 @@ import io.dotkv.commands.Argument;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.rdb.DumpedLibraries;
 import io.dotkv.commands.rdb.DumpedValue;
-import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;
@@ -74,7 +73,7 @@ class DumpedValueTest {
             "1900409452a30300002c2c00000009008161020101f400409452a3030000098162020201f405409452a30300000981630203010001ff",
             "1800409452a303000003000163c003060162c002010161c001");
 
-    private final ByteBudget room = new ByteBudget(64 << 20);
+    private static final long ROOM_BYTES = 64 << 20;
 
     private DumpedValue decode(byte[] body) {
         return decode(DumpedValue.sealed(Bytes.wrap(body), 14));
@@ -89,7 +88,7 @@ class DumpedValueTest {
     }
 
     private DumpedValue decode(Bytes payload) {
-        PayloadBudget budget = new PayloadBudget(room, 0);
+        PayloadBudget budget = new PayloadBudget(null, ROOM_BYTES, 0);
         try {
             return DumpedValue.decode(payload, 7, budget);
         } finally {
@@ -108,7 +107,8 @@ class DumpedValueTest {
         });
         DumpedValue stream = decode(OLDEST_STREAM);
         assertThat(stream.elements()).hasSize(6);
-        assertThat(decode(stream.encode(new PayloadBudget(room, 0)))).isEqualTo(stream);
+        assertThat(decode(stream.encode(new PayloadBudget(null, ROOM_BYTES, 0))))
+                .isEqualTo(stream);
     }
 
     @ParameterizedTest
@@ -117,7 +117,7 @@ class DumpedValueTest {
         assertThat(decode(sealed("000161", version)).elements())
                 .containsExactly(Element.field(Bytes.EMPTY, Bytes.utf8("a")));
         List<Bytes> sources = new ArrayList<>();
-        DumpedLibraries.decode(sealed("f50161", version), new PayloadBudget(room, 0), sources::add);
+        DumpedLibraries.decode(sealed("f50161", version), new PayloadBudget(null, ROOM_BYTES, 0), sources::add);
         assertThat(sources).containsExactly(Bytes.utf8("a"));
     }
 
@@ -185,12 +185,10 @@ class DumpedValueTest {
     }
 
     @Test
-    void aValueIsWorthAnotherTryOnlyIfItFitsIntoTheMemoryByItself() {
-        ByteBudget small = new ByteBudget(4 << 20);
-        small.add(2 << 20);
+    void aValueIsRefusedIfItCouldNeverFitBesideItsRequest() {
+        new PayloadBudget(null, 4 << 20, 0).buffer(3 << 20);
 
-        assertThatThrownBy(() -> new PayloadBudget(small, 0).buffer(3 << 20)).hasMessageStartingWith("TRYAGAIN");
-        assertThatThrownBy(() -> new PayloadBudget(small, 2 << 20).buffer(3 << 20))
+        assertThatThrownBy(() -> new PayloadBudget(null, 4 << 20, 2 << 20).buffer(3 << 20))
                 .hasMessageContainingAll("ERR the value needs more than the 4 MiB", "--memory-mib");
     }
 
@@ -203,7 +201,7 @@ class DumpedValueTest {
         DumpedValue stream = new DumpedValue(
                 Kind.STREAM, Stream.of(late, ahead).map(StreamRecords::encode).toList());
 
-        assertThat(decode(stream.encode(new PayloadBudget(room, 0))).elements())
+        assertThat(decode(stream.encode(new PayloadBudget(null, ROOM_BYTES, 0))).elements())
                 .contains(StreamRecords.encode(StreamRecord.Group.after(Bytes.EMPTY, new StreamId(5, 0), -1)));
     }
 }

@@ -7,6 +7,7 @@ import io.grpc.netty.ProtocolNegotiationEvent;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -17,6 +18,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +47,7 @@ public final class OpenConnection extends ChannelInboundHandlerAdapter {
     private volatile boolean trusted;
     private volatile boolean encrypted;
     private volatile CertificateChain chain = CertificateChain.NONE;
+    private final AtomicLong unreadBytes = new AtomicLong();
     private final AtomicBoolean leaving = new AtomicBoolean();
 
     OpenConnection(Channel channel, LongSupplier nanoTime) {
@@ -57,6 +60,15 @@ public final class OpenConnection extends ChannelInboundHandlerAdapter {
 
     public SocketAddress from() {
         return from;
+    }
+
+    public EventLoop loop() {
+        return channel.eventLoop();
+    }
+
+    /** Counts its large answers that have not gone out. */
+    AtomicLong unreadBytes() {
+        return unreadBytes;
     }
 
     InetAddress address() {

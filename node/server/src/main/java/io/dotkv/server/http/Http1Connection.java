@@ -49,6 +49,7 @@ final class Http1Connection extends ChannelDuplexHandler {
     private @Nullable HttpExchange answering;
     private boolean hasHadRequest;
     private boolean hasUnreadInput;
+    private boolean isPaused;
     private boolean isStreaming;
     private boolean isLast;
     private int unsentParts;
@@ -74,7 +75,7 @@ final class Http1Connection extends ChannelDuplexHandler {
     }
 
     private void tick() {
-        boolean waitsForClient = answering == null || reading != null || unsentParts > 0;
+        boolean waitsForClient = answering == null || (reading != null && !isPaused) || unsentParts > 0;
         if (waitsForClient && ++waitedTicks > PATIENCE_TICKS) {
             connection.abort();
         }
@@ -201,6 +202,7 @@ final class Http1Connection extends ChannelDuplexHandler {
             if (part instanceof LastHttpContent && !isInterim) {
                 answering = null;
                 isStreaming = false;
+                receive(true);
                 connection.setBusy(false);
             }
             unsentParts++;
@@ -220,6 +222,14 @@ final class Http1Connection extends ChannelDuplexHandler {
             waitedTicks = 0;
             if (--unsentParts == 0 && answering == null && isLast) {
                 closeSoon(context);
+            }
+        }
+
+        @Override
+        public void receive(boolean isOn) {
+            if (isPaused == isOn) {
+                isPaused = !isOn;
+                context.channel().config().setAutoRead(isOn);
             }
         }
 

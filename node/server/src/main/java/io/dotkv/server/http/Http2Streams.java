@@ -1,6 +1,7 @@
 package io.dotkv.server.http;
 
 import io.dotkv.server.connection.OpenConnection;
+import io.dotkv.server.connection.StreamWindows;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -209,6 +210,12 @@ final class Http2Streams extends Http2FrameListenerDecorator {
                                 LINGER_SECONDS,
                                 TimeUnit.SECONDS);
             }
+        }
+
+        @Override
+        public void receive(boolean isOn) {
+            StreamWindows.resize(transport, context, id, isOn ? StreamWindows.WIDE_BYTES : 0);
+            flushSoon();
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.dotkv.server.http;
 
+import io.dotkv.server.connection.CallRoom;
 import io.dotkv.server.connection.OpenConnection;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
@@ -53,6 +54,8 @@ public final class HttpExchange {
         ChannelFuture write(HttpObject part);
 
         void abort();
+
+        void receive(boolean isOn);
     }
 
     private static final Listener NOBODY = new Listener() {};
@@ -103,6 +106,10 @@ public final class HttpExchange {
 
     /** Asks for the body, if the client waits for that. */
     public void acceptBody() {
+        if (HttpUtil.getContentLength(request, 0L) > CallRoom.FREE_BYTES
+                || HttpUtil.isTransferEncodingChunked(request)) {
+            output.receive(true);
+        }
         if (!isAnswered && HttpUtil.is100ContinueExpected(request)) {
             var _ = output.write(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
         }
@@ -141,6 +148,11 @@ public final class HttpExchange {
     /** Ends the exchange without a whole response. */
     public void abort() {
         output.abort();
+    }
+
+    /** Leaves the rest of a large body with its client until {@link #acceptBody}. */
+    public void pauseBody() {
+        output.receive(false);
     }
 
     private void writeLast(HttpContent last) {

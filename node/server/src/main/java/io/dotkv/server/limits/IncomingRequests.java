@@ -9,14 +9,14 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the bytes of partially received requests. The transport keeps them outside of the heap until a request is
- * whole, and gives the sender its window back meanwhile; so many calls with large values at once would use up all
- * memory. A single call for whose request there is no room is refused before anything is done. Streams are not: they
- * bring one message after the other. Any thread.
+ * Limits the bytes of partially received requests, which the transport keeps outside of the heap. Large requests
+ * usually wait for their room, but each has sent its first window by then, and some do not announce their length.
+ * Beyond this limit a single call is refused before anything is done. Streams are not: they bring one message after the
+ * other. Any thread.
  */
 public final class IncomingRequests extends ServerStreamTracer.Factory {
     private static final Context.Key<Incoming> OF_CALL = Context.key("dotkv-incoming");
-    private static final int SMALL_BYTES = 64 << 10;
+    private static final int SMALL_BYTES = 63 << 10;
 
     private final ByteBudget bytes;
 

@@ -7,8 +7,8 @@ import java.util.Optional;
  * How a node divides the memory that it may use, in bytes. What is not named is a reserve: for the blocks that scans
  * and compactions hold at a moment, and for what the allocators of the process do not give back at once.
  *
- * <p>Every limit on waiting data is a share that is decided here. Those of the heap are together well below the whole,
- * since what one holds the next one holds as well.
+ * <p>Every limit on waiting data is a share that is decided here. Those of the heap add up to more than the whole:
+ * they rely on counting the same bytes, or on not being full at once.
  *
  * @param limit all of it
  * @param heap Java's heap, which the start script sets to three eighths; requests, rows and answers in flight share it
@@ -158,18 +158,38 @@ public record MemoryPlan(long limit, long heap, long blockCache, long memtables,
         return heap / 32;
     }
 
+    /** Of the heap: the writes of commands that can still be undone. Those of other homes get as much again. */
+    public long uncommittedBytes() {
+        return heap / 6;
+    }
+
+    /** Of the heap: watches, without their answers. */
+    public long watchBytes() {
+        return heap / 8;
+    }
+
     /** Of the heap: the rows that shards keep decoded. */
     public long hotRowBytes() {
         return heap / 128;
     }
 
-    /** Of the heap: answers of pipelines and batches that wait for their clients. */
+    /** Of the heap: running batches. The large ones are also among the {@link #clientRequestBytes}. */
+    public long batchBytes() {
+        return heap / 8;
+    }
+
+    /** Of the heap: answers of pipelines that wait for their clients. */
     public long waitingAnswerBytes() {
         return heap / 20;
     }
 
-    /** Of the heap: commands that the Redis port has read, whole or in part, and not answered. */
-    public long commandBytes() {
+    /** Of the heap: large replies of all protocols, and what commands keep until they reply. */
+    public long clientReplyBytes() {
+        return heap / 8;
+    }
+
+    /** Of the heap: large requests of all protocols, from their announcement to their answer. */
+    public long clientRequestBytes() {
         return heap / 8;
     }
 
@@ -188,14 +208,19 @@ public record MemoryPlan(long limit, long heap, long blockCache, long memtables,
         return heap / 16;
     }
 
-    /** Of the heap: calls and replies of one stream to a storage. */
+    /** Of the heap: the calls that wait on one stream to a peer. The values of all large requests fit. */
+    public long unsentCallBytes() {
+        return clientRequestBytes() / 2;
+    }
+
+    /** Of the heap: the calls that a storage has taken from one stream, and their replies. */
     public long exchangeBytes() {
         return heap / 32;
     }
 
     /** Of the network: requests that have arrived in part. */
     public long incomingBytes() {
-        return network / 3;
+        return network / 2;
     }
 
     /** Of the network: answers to single calls that have not gone out. */

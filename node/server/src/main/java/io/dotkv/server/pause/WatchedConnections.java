@@ -6,6 +6,7 @@ import io.grpc.netty.InternalProtocolNegotiator;
 import io.grpc.netty.InternalProtocolNegotiators;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListener;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
@@ -15,6 +16,7 @@ import io.netty.util.concurrent.EventExecutor;
 import java.net.SocketAddress;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,10 +33,13 @@ public final class WatchedConnections implements InternalProtocolNegotiator.Prot
     private final Map<SocketAddress, Entry> connections = new ConcurrentHashMap<>();
     private final ProcessPauses pauses;
     private final Clock clock;
+    private final Consumer<Http2ConnectionHandler> onNew;
 
     private record Entry(PausableConnection connection, EventExecutor loop) {}
 
-    public WatchedConnections(ProcessPauses pauses, Clock clock) {
+    /** @param onNew may add further listeners to each connection */
+    public WatchedConnections(ProcessPauses pauses, Clock clock, Consumer<Http2ConnectionHandler> onNew) {
+        this.onNew = onNew;
         this.pauses = pauses;
         this.clock = clock;
     }
@@ -62,6 +67,7 @@ public final class WatchedConnections implements InternalProtocolNegotiator.Prot
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler http2) {
         http2.decoder().frameListener(new Listener(http2, http2.decoder().frameListener()));
+        onNew.accept(http2);
         return plaintext.newHandler(http2);
     }
 

@@ -115,6 +115,9 @@ public final class RequestTally {
     }
 
     private void count(boolean isWrite, Object result) {
+        if (result instanceof Result.Failed<?> repeated && repeated.failure().detail() instanceof Failure.NeedsRoom) {
+            return;
+        }
         (isWrite ? writes : reads).increment();
         if (result instanceof Result.Failed<?> failed && failed.failure().reason() != Failure.Reason.CONDITION_FAILED) {
             failures.increment();

@@ -6,6 +6,8 @@ import io.dotkv.cluster.api.ClusterStatistics;
 import io.dotkv.cluster.api.ClusterTransport;
 import io.dotkv.cluster.api.state.RegisteredMember;
 import io.dotkv.gossip.api.GossipStatistics;
+import io.dotkv.kernel.ClientMemory;
+import io.dotkv.kernel.MemoryAccount;
 import io.dotkv.proto.security.v1.Protection;
 import io.dotkv.replication.api.CommandHome;
 import io.dotkv.replication.api.Evictions;
@@ -225,6 +227,24 @@ public final class NodeMetrics implements AutoCloseable {
                                 "",
                                 "Writing scripts and transactions whose keys are not kept in one partition.",
                                 Long::doubleValue));
+    }
+
+    public void observe(ClientMemory memory) {
+        Map<String, MemoryAccount> accounts = Map.of("requests", memory.requests(), "replies", memory.replies());
+        metrics.observe(
+                "clients",
+                () -> accounts,
+                of -> of.by("account", all -> all)
+                        .gauge(
+                                "dotkv.server.reserved",
+                                "By",
+                                "Memory that large requests and replies have reserved.",
+                                it -> (double) it.heldBytes())
+                        .gauge(
+                                "dotkv.server.memory_waiters",
+                                "",
+                                "Requests that wait for that memory.",
+                                MemoryAccount::waiters));
     }
 
     public void observe(LogQueue log) {

@@ -240,7 +240,7 @@ public final class CommandCalls {
         }
         while (done.size() < request.requests().size()) {
             KeyRequest next = request.requests().get(done.size());
-            if (bytes > CommandTask.ANSWER_BYTES
+            if (bytes > Math.min(CommandTask.ANSWER_BYTES, request.maxReplyBytes())
                     || !(CommandTask.find(state, request, next.key()) instanceof StorageState.Found found)) {
                 break;
             }
@@ -256,7 +256,11 @@ public final class CommandCalls {
             if (reply == null || !EpochCalls.admits(found, request)) {
                 break;
             }
-            bytes += Reply.weightBytes(reply);
+            long more = Reply.weightBytes(reply);
+            if (more > request.maxReplyBytes()) {
+                break;
+            }
+            bytes += more;
             boolean hasEpochs =
                     next instanceof Command && !request.mode().epoch().isNone();
             done.add(Execution.unchanged(reply)

@@ -315,7 +315,8 @@ final class CommandSteps {
                                 () -> reachedMillis(found),
                                 writes(command),
                                 !mayAdd || command.verb().equals(Verbs.LISTED))
-                        : null);
+                        : null,
+                request.maxReplyBytes());
         Command prepared = replica.holds().claims().prepare(command);
         Execution execution = runOnOpenKey(found, prepared, attempt);
         execution = execution.replying(replica.holds().claims().corrected(command, execution.reply()));

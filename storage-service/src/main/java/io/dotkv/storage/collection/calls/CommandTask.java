@@ -20,6 +20,7 @@ import io.dotkv.storage.api.Vote;
 import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.cache.Caches;
+import io.dotkv.storage.collection.LargeReplyException;
 import io.dotkv.storage.commit.HomeBatches;
 import io.dotkv.storage.commit.TentativeBatch;
 import io.dotkv.storage.hold.Blocker;
@@ -211,7 +212,8 @@ final class CommandTask implements Task {
         int work = 0;
         while (done.size() < request.requests().size() && bytes < ANSWER_BYTES && work < Requests.Execute.STEPS) {
             KeyRequest command = request.requests().get(done.size());
-            if (ticket != null && !ReceiptReplies.hasRoomFor(command, replyBytes)) {
+            if (replyBytes >= request.maxReplyBytes()
+                    || (ticket != null && !ReceiptReplies.hasRoomFor(command, replyBytes))) {
                 break;
             }
             StorageState.Lookup lookup = find(state, request, command.key());
@@ -330,6 +332,8 @@ final class CommandTask implements Task {
         } catch (NotServedException e) {
             e.damaged().ifPresent(shared.quarantine::note);
             return state.refuseHere(e.reason(), String.valueOf(e.getMessage())).because(e.refusalCause());
+        } catch (LargeReplyException e) {
+            return e.refusal(state.placement());
         } catch (DamagedDataException e) {
             return state.damaged(e);
         }

@@ -46,6 +46,7 @@ public final class CommandCodec {
                 .setIdLow(request.id().low())
                 .setHolder(request.holder())
                 .setInstantMillis(request.instantMillis())
+                .setMaxReplyBytes(request.maxReplyBytes() == Long.MAX_VALUE ? 0 : request.maxReplyBytes())
                 .setMayBeRetry(request.mode().mayBeRetry())
                 .setAcceptsLag(request.mode().has(Requests.Execute.Option.ACCEPTS_LAG))
                 .setDeferred(request.mode().isUndoable())
@@ -81,7 +82,8 @@ public final class CommandCodec {
                 modeOf(request).in(EpochCodec.decode(request.getEpoch())),
                 deadlineNanos,
                 null,
-                request.hasTicket() ? BatchCodec.decode(request.getTicket()) : null);
+                request.hasTicket() ? BatchCodec.decode(request.getTicket()) : null,
+                request.getMaxReplyBytes() > 0 ? request.getMaxReplyBytes() : Long.MAX_VALUE);
     }
 
     private static Mode modeOf(ExecuteRequest request) {

@@ -55,6 +55,7 @@ public final class StorageAnswerCodec {
                 .setPlacement(refusal.placement())
                 .setDetail(refusal.detail())
                 .setCause(RefusalCauses.encode(refusal.cause()))
+                .setNeededBytes(refusal.neededBytes())
                 .build();
     }
 
@@ -76,7 +77,8 @@ public final class StorageAnswerCodec {
                 decode(refusal.getReason()),
                 Math.max(0, refusal.getPlacement()),
                 refusal.getDetail(),
-                RefusalCauses.decode(refusal));
+                RefusalCauses.decode(refusal),
+                Math.clamp(refusal.getNeededBytes(), 0, Integer.MAX_VALUE));
     }
 
     /** Reasons have the same names on both sides. One that only a newer version has is not understood. */

@@ -107,6 +107,8 @@ public final class StorageStatus {
                 Outcome.refused(new Refusal(Refusal.Reason.NOT_UNDERSTOOD, 0, what));
             case UNAVAILABLE ->
                 readOnly ? Outcome.refused(new Refusal(Refusal.Reason.UNREACHABLE, 0, what)) : Outcome.unknown(what);
+            case RESOURCE_EXHAUSTED ->
+                readOnly ? Outcome.refused(new Refusal(Refusal.Reason.OVERLOADED, 0, what)) : Outcome.unknown(what);
             default -> Outcome.unknown(what);
         };
     }

@@ -151,8 +151,7 @@ final class CallDispatcher {
             return;
         }
         Requests.Execute execute = CommandCodec.decode(LatchVerbs.decode(request), deadlineNanos);
-        storage.call(execute)
-                .whenComplete((outcome, failure) -> answer.ofExecute(execute.requests(), outcome, failure));
+        storage.call(execute).whenComplete((outcome, failure) -> answer.ofCommands(execute, outcome, failure));
     }
 
     /** Notes that nobody waits for this mutation any more. */

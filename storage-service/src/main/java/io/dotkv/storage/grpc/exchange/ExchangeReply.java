@@ -1,5 +1,6 @@
 package io.dotkv.storage.grpc.exchange;
 
+import com.google.common.collect.Iterables;
 import io.dotkv.commands.KeyRequest;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.encoding.MalformedException;
@@ -98,6 +99,21 @@ final class ExchangeReply {
                 failure,
                 (reply, done) -> reply.orLost(
                         reply().setExecuted(CommandCodec.encode(done, known)).build()));
+    }
+
+    /** A write cannot run again, so its reply stays if the caller has reserved it. Those reservations are bounded. */
+    void ofCommands(Requests.Execute call, @Nullable Outcome<List<Execution>> outcome, @Nullable Throwable failure) {
+        answer(outcome, failure, (_, done) -> {
+            Reply reply = reply().setExecuted(CommandCodec.encode(done, call.requests()))
+                    .build();
+            if (call.maxReplyBytes() != Long.MAX_VALUE
+                    && Iterables.any(done, Execution::hasWritten)
+                    && reply.getSerializedSize() <= stream.maxReplyBytes()) {
+                last(reply);
+            } else {
+                orLost(reply);
+            }
+        });
     }
 
     private <T> void answer(

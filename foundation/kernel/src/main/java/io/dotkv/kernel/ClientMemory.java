@@ -1,0 +1,15 @@
+package io.dotkv.kernel;
+
+/**
+ * The memory for the clients of a node. A request keeps its own bytes while it waits for the room of its reply, so the
+ * two are counted apart, and always reserved in this order.
+ *
+ * @param requests what has been announced or read, and is not answered
+ * @param replies replies and intermediate results, from before they are made until they have left the memory
+ */
+public record ClientMemory(MemoryAccount requests, MemoryAccount replies) {
+
+    public ClientMemory(long requestBytes, long replyBytes) {
+        this(new MemoryAccount(requestBytes), new MemoryAccount(replyBytes));
+    }
+}

@@ -1,0 +1,199 @@
+package io.dotkv.server;
+
+import com.google.protobuf.Any;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
+import com.google.rpc.ErrorInfo;
+import io.dotkv.kernel.MemoryAccount;
+import io.dotkv.proto.replication.v1.GetManyResponse;
+import io.dotkv.server.connection.CallRoom;
+import io.dotkv.server.connection.OpenConnection;
+import io.grpc.Context;
+import io.grpc.Deadline;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.grpc.protobuf.StatusProto;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reserves the large answer of a read until it has gone out. Its size is not known before it is made. So an answer
+ * without room is dropped, and the read runs again when that much is reserved. A read whose rows have had no room on
+ * their way runs again too, with a reservation that keeps the number of such reads small.
+ */
+final class LargeAnswers implements ServerInterceptor {
+
+    /** In all services for clients, the rpcs with these names change nothing. */
+    private static final Set<String> READS =
+            Set.of("Get", "GetMany", "Read", "ReadAt", "ReadKeys", "ReadRecords", "Scan", "CombineSets", "Explain");
+
+    private static final long GUESSED_BYTES = 2 << 20;
+    private static final int MAX_GUESSES = 6;
+
+    /** Each guess waits so much longer than the one before, for the reads that have filled the memory. */
+    private static final long PAUSE_MILLIS = 50;
+
+    private final MemoryAccount replies;
+
+    LargeAnswers(MemoryAccount replies) {
+        this.replies = replies;
+    }
+
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        MethodDescriptor<Q, R> method = call.getMethodDescriptor();
+        OpenConnection connection = call.getAttributes().get(OpenConnection.KEY);
+        return connection != null
+                        && method.getType() == MethodDescriptor.MethodType.UNARY
+                        && READS.contains(method.getBareMethodName())
+                ? new RepeatableRead<>(call, headers, next, new CallRoom(connection, replies), connection.loop())
+                : next.startCall(call, headers);
+    }
+
+    private static boolean isOverload(List<Any> details) {
+        try {
+            for (Any detail : details) {
+                if (detail.is(ErrorInfo.class)) {
+                    return detail.unpack(ErrorInfo.class).getReason().equals("OVERLOADED");
+                }
+            }
+            return false;
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("this node has packed the details", e);
+        }
+    }
+
+    /** Listens on the loop of the connection. The answer comes on any thread. */
+    private static final class RepeatableRead<Q, R> extends ForwardingServerCallListener<Q> {
+        private final ServerCall<Q, R> call;
+        private final Metadata headers;
+        private final ServerCallHandler<Q, R> next;
+        private final CallRoom room;
+        private final ScheduledExecutorService loop;
+        private final Context context = Context.current();
+        private ServerCall.Listener<Q> handler;
+        private @Nullable Q request;
+        private int guesses;
+        private boolean hasHeaders;
+
+        RepeatableRead(
+                ServerCall<Q, R> call,
+                Metadata headers,
+                ServerCallHandler<Q, R> next,
+                CallRoom room,
+                ScheduledExecutorService loop) {
+            this.loop = loop;
+            this.call = call;
+            this.headers = headers;
+            this.next = next;
+            this.room = room;
+            this.handler = next.startCall(new ReadAttempt(true), headers);
+        }
+
+        @Override
+        protected ServerCall.Listener<Q> delegate() {
+            return handler;
+        }
+
+        @Override
+        public void onMessage(Q message) {
+            request = message;
+            super.onMessage(message);
+        }
+
+        @Override
+        public void onCancel() {
+            room.release();
+            super.onCancel();
+        }
+
+        @Override
+        public void onComplete() {
+            room.release();
+            super.onComplete();
+        }
+
+        /** Forgets the handler at once, because it still holds its result. */
+        private void awaitRoom(long bytes) {
+            handler = new ServerCall.Listener<>() {};
+            var _ = loop.schedule(
+                    () -> room.reserve(bytes, context.wrap(this::repeat)),
+                    guesses * PAUSE_MILLIS,
+                    TimeUnit.MILLISECONDS);
+        }
+
+        /** Near its deadline, a client gets the refusal and not a timeout. */
+        private boolean mayGuess() {
+            Deadline deadline = context.getDeadline();
+            return (deadline == null || deadline.timeRemaining(TimeUnit.SECONDS) > 0) && ++guesses <= MAX_GUESSES;
+        }
+
+        private void repeat() {
+            handler = next.startCall(new ReadAttempt(false), headers);
+            handler.onMessage(request);
+            handler.onHalfClose();
+        }
+
+        private final class ReadAttempt extends SimpleForwardingServerCall<Q, R> {
+            private final boolean isFirst;
+            private long lackedBytes;
+
+            ReadAttempt(boolean isFirst) {
+                super(call);
+                this.isFirst = isFirst;
+            }
+
+            @Override
+            public void sendHeaders(Metadata ofAnswer) {
+                if (!hasHeaders) {
+                    hasHeaders = true;
+                    super.sendHeaders(ofAnswer);
+                }
+            }
+
+            @Override
+            public void sendMessage(R answer) {
+                long bytes = answer instanceof MessageLite message ? message.getSerializedSize() : 0;
+                if (answer instanceof GetManyResponse batch
+                        && batch.getResultsList().stream()
+                                .anyMatch(each -> isOverload(each.getFailure().getDetailsList()))
+                        && mayGuess()) {
+                    lackedBytes = Math.max(bytes, guesses * GUESSED_BYTES);
+                    return;
+                } else if (bytes > CallRoom.FREE_BYTES && !room.tryReserve(bytes)) {
+                    lackedBytes = bytes;
+                    return;
+                } else if (bytes > CallRoom.FREE_BYTES || !isFirst) {
+                    room.awaitClient(bytes);
+                }
+                super.sendMessage(answer);
+            }
+
+            @Override
+            public void close(Status status, Metadata trailers) {
+                if (status.getCode() == Status.Code.RESOURCE_EXHAUSTED
+                        && isOverload(StatusProto.fromStatusAndTrailers(status, trailers)
+                                .getDetailsList())
+                        && mayGuess()) {
+                    lackedBytes = guesses * GUESSED_BYTES;
+                }
+                if (lackedBytes == 0) {
+                    super.close(status, trailers);
+                } else {
+                    // The answer may grow until it is made again.
+                    loop.execute(() -> awaitRoom(lackedBytes + lackedBytes / 8));
+                }
+            }
+        }
+    }
+}

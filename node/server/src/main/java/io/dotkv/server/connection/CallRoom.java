@@ -1,0 +1,117 @@
+package io.dotkv.server.connection;
+
+import io.dotkv.kernel.MemoryAccount;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The reservation for a large request or answer of gRPC or HTTP. It closes the connection of a client that neither
+ * sends nor reads while others wait for this memory. Any thread.
+ */
+public final class CallRoom {
+
+    /** A message up to this size needs no reservation. It fits into the first window of an HTTP/2 stream. */
+    public static final int FREE_BYTES = 63 << 10;
+
+    private static final Logger LOG = LoggerFactory.getLogger(CallRoom.class);
+
+    /** A message is in memory as bytes, as a parsed message, and as an operation or a result. */
+    private static final int COPIES = 3;
+
+    private static final int STALL_SECONDS = 5;
+
+    /** The progress of answers cannot be seen, so a client gets the time that all its answers need at this rate. */
+    private static final long SLOWEST_BYTES_OF_SECOND = 256 << 10;
+
+    private final OpenConnection connection;
+    private final MemoryAccount account;
+    private final MemoryAccount.Reservation reservation;
+    private volatile @Nullable CompletableFuture<Void> awaited;
+    private final AtomicLong unreadBytes = new AtomicLong();
+    private volatile boolean awaitsClient;
+    private volatile boolean hasMoved;
+    private volatile boolean isReleased;
+
+    public CallRoom(OpenConnection connection, MemoryAccount account) {
+        this.connection = connection;
+        this.account = account;
+        this.reservation = account.new Reservation();
+    }
+
+    public boolean tryReserve(long messageBytes) {
+        boolean hasRoom = reservation.tryGrowTo(COPIES * messageBytes);
+        releaseIfOver();
+        return hasRoom;
+    }
+
+    /** Runs a task on the loop of the connection when the room is reserved, unless the call has ended by then. */
+    public void reserve(long messageBytes, Runnable then) {
+        CompletableFuture<Void> granted = reservation.growTo(COPIES * messageBytes);
+        awaited = granted;
+        releaseIfOver();
+        var _ = granted.thenRunAsync(
+                () -> {
+                    if (!isReleased) {
+                        then.run();
+                    }
+                },
+                connection.loop());
+    }
+
+    /** The client has to send the request, or to read an answer of so many bytes. */
+    public void awaitClient(long answerBytes) {
+        awaitsClient = true;
+        connection.unreadBytes().addAndGet(answerBytes);
+        unreadBytes.set(answerBytes);
+        releaseIfOver();
+        watch(0);
+    }
+
+    /** Some bytes of the request have arrived. */
+    public void received(boolean areLast) {
+        hasMoved = true;
+        if (areLast) {
+            awaitsClient = false;
+        }
+    }
+
+    private void watch(long stalledSeconds) {
+        if (!awaitsClient || isReleased) {
+            return;
+        }
+        long seconds = hasMoved ? 0 : stalledSeconds;
+        hasMoved = false;
+        if (seconds >= STALL_SECONDS + connection.unreadBytes().get() / SLOWEST_BYTES_OF_SECOND
+                && account.waiters() > 0
+                && reservation.isInTheWay()) {
+            LOG.warn("The connection from {} is closed: it hangs, and others wait for its memory.", connection.from());
+            connection.abort();
+        } else {
+            var _ = connection.loop().schedule(() -> watch(seconds + 1), 1, TimeUnit.SECONDS);
+        }
+    }
+
+    /** The call has ended. */
+    public void release() {
+        isReleased = true;
+        releaseIfOver();
+    }
+
+    private void releaseIfOver() {
+        if (isReleased) {
+            CompletableFuture<Void> last = awaited;
+            if (last != null) {
+                last.cancel(false);
+            }
+            long bytes = unreadBytes.getAndSet(0);
+            if (bytes > 0) {
+                connection.unreadBytes().addAndGet(-bytes);
+            }
+            reservation.release();
+        }
+    }
+}

@@ -1,0 +1,143 @@
+package io.dotkv.server.connection;
+
+import io.dotkv.kernel.MemoryAccount;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.Http2Connection;
+import io.netty.handler.codec.http2.Http2ConnectionAdapter;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2LocalFlowController;
+import io.netty.handler.codec.http2.Http2Settings;
+import io.netty.handler.codec.http2.Http2Stream;
+import io.netty.util.AsciiString;
+import java.util.Map;
+
+/**
+ * Lets the large requests of one gRPC connection wait by flow control. A stream begins with a small window, which
+ * brings the length of its message. The window of a client's single call opens when that much memory is reserved. Other
+ * calls of the connection go on meanwhile.
+ *
+ * <p>Threading: the loop of the connection.
+ */
+public final class StreamWindows extends Http2FrameListenerDecorator {
+    public static final int FIRST_BYTES = 64 << 10;
+    public static final int WIDE_BYTES = 4 << 20;
+
+    /** A client can have many streams, each of which may leave its window unread. */
+    private static final int CLIENT_STREAM_BYTES = 1 << 20;
+
+    private static final int CONNECTION_BYTES = 8 << 20;
+    private static final int PREFIX_BYTES = 5;
+
+    private final Http2ConnectionHandler transport;
+    private final Map<AsciiString, Inflow> byPath;
+    private final MemoryAccount requests;
+
+    /** A single call has its {@link Inflow} there until its first data, and then its {@link CallRoom} or nothing. */
+    private final Http2Connection.PropertyKey key;
+
+    /** Who sends what in an rpc. Calls between nodes never wait, because the requests of clients wait for them. */
+    public enum Inflow {
+        CLIENT_CALL,
+        CLIENT_STREAM,
+        PEER_CALL,
+        PEER_STREAM
+    }
+
+    public StreamWindows(Http2ConnectionHandler transport, Map<AsciiString, Inflow> byPath, MemoryAccount requests) {
+        super(transport.decoder().frameListener());
+        this.transport = transport;
+        this.byPath = byPath;
+        this.requests = requests;
+        this.key = transport.connection().newKey();
+        transport.connection().addListener(new Http2ConnectionAdapter() {
+            @Override
+            public void onStreamClosed(Http2Stream stream) {
+                if (stream.getProperty(key) instanceof CallRoom room) {
+                    room.release();
+                }
+            }
+        });
+    }
+
+    /** Sets the size to which the window of a stream is refilled. The caller flushes, unless it is reading. */
+    public static void resize(Http2ConnectionHandler transport, ChannelHandlerContext context, int id, int bytes) {
+        Http2LocalFlowController flow = transport.decoder().flowController();
+        Http2Stream stream = transport.connection().stream(id);
+        try {
+            if (stream != null) {
+                flow.incrementWindowSize(stream, bytes - flow.initialWindowSize(stream));
+            }
+        } catch (Http2Exception e) {
+            transport.onError(context, false, e);
+        }
+    }
+
+    @Override
+    public void onSettingsRead(ChannelHandlerContext context, Http2Settings settings) throws Http2Exception {
+        super.onSettingsRead(context, settings);
+        resize(transport, context, 0, CONNECTION_BYTES);
+    }
+
+    @Override
+    public void onHeadersRead(
+            ChannelHandlerContext context,
+            int id,
+            Http2Headers headers,
+            int dependency,
+            short weight,
+            boolean exclusive,
+            int padding,
+            boolean isLast)
+            throws Http2Exception {
+        Inflow inflow = headers.path() == null ? null : byPath.get(AsciiString.of(headers.path()));
+        Http2Stream stream = transport.connection().stream(id);
+        if (inflow == Inflow.CLIENT_STREAM || inflow == Inflow.PEER_STREAM) {
+            resize(transport, context, id, inflow == Inflow.PEER_STREAM ? WIDE_BYTES : CLIENT_STREAM_BYTES);
+        } else if (inflow != null && stream.getProperty(key) == null) {
+            stream.setProperty(key, inflow);
+        }
+        super.onHeadersRead(context, id, headers, dependency, weight, exclusive, padding, isLast);
+    }
+
+    @Override
+    public int onDataRead(ChannelHandlerContext context, int id, ByteBuf data, int padding, boolean isLast)
+            throws Http2Exception {
+        Http2Stream stream = transport.connection().stream(id);
+        Object state = stream.getProperty(key);
+        if (state instanceof CallRoom room) {
+            room.received(isLast);
+        } else if (state instanceof Inflow inflow && !isLast) {
+            stream.removeProperty(key);
+            long length = data.readableBytes() < PREFIX_BYTES ? 0 : data.getUnsignedInt(data.readerIndex() + 1);
+            if (length > CallRoom.FREE_BYTES) {
+                admit(context, stream, inflow, length);
+            }
+        }
+        return super.onDataRead(context, id, data, padding, isLast);
+    }
+
+    /** A stranger keeps its first window, so that it holds up nobody. */
+    private void admit(ChannelHandlerContext context, Http2Stream stream, Inflow inflow, long length) {
+        OpenConnection connection = context.pipeline().get(OpenConnection.class);
+        if (!connection.isTrusted()) {
+            return;
+        } else if (inflow == Inflow.PEER_CALL) {
+            resize(transport, context, stream.id(), WIDE_BYTES);
+            return;
+        }
+        CallRoom room = new CallRoom(connection, requests);
+        stream.setProperty(key, room);
+        resize(transport, context, stream.id(), 0);
+        room.reserve(length, () -> {
+            if (stream.state().remoteSideOpen()) {
+                room.awaitClient(0);
+                resize(transport, context, stream.id(), WIDE_BYTES);
+                context.flush();
+            }
+        });
+    }
+}
