@@ -84,6 +84,23 @@ class ReplicaTest {
     }
 
     @Test
+    void largeRowsAreStrippedAFewAtATime() {
+        Delta late = ann.put("late", "1");
+        for (int number = 0; number < 10; number++) {
+            ben.apply(ann.put("k" + number, "v".repeat(1 << 20), ann.clock()));
+        }
+        ben.apply(late);
+
+        assertThat(ben.replica.maintenance().strip(100)).isEqualTo(100);
+        ben.write();
+
+        assertThat(ben.stored("k3").context()).isEqualTo(DotSet.EMPTY);
+        assertThat(ben.stored("k4").context()).isNotEqualTo(DotSet.EMPTY);
+        assertThat(ben.strip().stored("k4").context()).isEqualTo(DotSet.EMPTY);
+        assertThat(ben.stored("k9").context()).isEqualTo(DotSet.EMPTY);
+    }
+
+    @Test
     void theManyRowsOfAnAnswerAreStrippedOnceAtItsEnd() {
         Peer donor = new Peer(3, 2, 10_000).batching(32 << 10);
         for (int number = 0; number < 2_500; number++) {

@@ -46,4 +46,9 @@ public final class ResidualSweep {
         }
         return keys;
     }
+
+    /** Lets the next step begin behind this key of the last one. */
+    public void resumeAfter(Key key) {
+        after = key.bytes();
+    }
 }

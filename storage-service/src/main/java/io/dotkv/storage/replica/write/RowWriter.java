@@ -44,6 +44,9 @@ import org.jspecify.annotations.Nullable;
 public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
     private static final int EMPTY_ROWS_PER_ROW = 10;
 
+    /** In a step of stripping, so many bytes of values count as one more row. */
+    private static final int ROW_BYTES = 32 << 10;
+
     private final Engine engine;
     private final PartitionStore store;
     private final EventLog log;
@@ -402,35 +405,42 @@ public final class RowWriter implements PullTaker.Applier, HistorySweep.Writer {
     /**
      * Strips up to {@code limit} rows that have a residual, and stages the changes. While the rows have no leaves, up
      * to ten times as many are stripped, because a pull leaves one such row for each element that a sweep has deleted.
-     * Damaged rows are skipped, because their readers report them.
+     * Large rows end the step early. Damaged rows are skipped, because their readers report them.
      *
      * @return how many rows were looked at, at most the limit
      */
     public int strip(int limit) {
         int looked = 0;
+        long bytes = 0;
         for (int turn = 0; turn < EMPTY_ROWS_PER_ROW && !recent.areNoResiduals(); turn++) {
             List<Key> keys = residuals.next(engine, clock().base(), limit);
             boolean areEmpty = true;
             for (Key key : keys) {
-                areEmpty &= strip(key);
+                List<Leaf> leaves = strip(key);
+                areEmpty &= leaves != null && leaves.isEmpty();
+                bytes += leaves == null ? 0 : Leaf.sizeBytes(leaves);
+                if (bytes / ROW_BYTES >= limit) {
+                    residuals.resumeAfter(key);
+                    return limit;
+                }
             }
             looked = Math.max(looked, keys.size());
             if (!areEmpty || keys.size() < limit) {
                 break;
             }
         }
-        return looked;
+        return (int) Math.min(limit, looked + bytes / ROW_BYTES);
     }
 
-    /** Strips one row, and returns whether the row has no leaves. */
-    private boolean strip(Key key) {
+    /** Strips one row, and returns its leaves; null if the row is damaged. */
+    private @Nullable List<Leaf> strip(Key key) {
         try {
             Row row = store.row(engine, key);
             staging.change(key, row, row.strip(clock()));
-            return row.leaves().isEmpty();
+            return row.leaves();
         } catch (DamagedRowException e) {
             // A reader of the row reports the damage. Here the row must not hold up other rows.
-            return false;
+            return null;
         }
     }
 
