@@ -44,6 +44,8 @@ public final class Pull {
     private final AtomicLong messages = new AtomicLong();
     private final Set<PartitionId> deferred = new ConcurrentSkipListSet<>();
     private final Set<PartitionId> withheld = new ConcurrentSkipListSet<>();
+    private final Set<PartitionId> unfinished = new ConcurrentSkipListSet<>();
+    private volatile Set<PartitionId> withAllWriteIds = Set.of();
     private volatile Set<PartitionId> copied = Set.of();
     private volatile Optional<PartitionId> copying = Optional.empty();
     private volatile Optional<Requests.FarPull> far = Optional.empty();
@@ -83,6 +85,12 @@ public final class Pull {
         return this;
     }
 
+    /** In these partitions, also asks for the write ids of the events that the replica has already. */
+    public Pull withAllWriteIds(Set<PartitionId> partitions) {
+        withAllWriteIds = partitions;
+        return this;
+    }
+
     public void start(long placement, int ownNumber, Set<PartitionId> shared, long wallMillis) {
         ReplicaClient.onEnd(own.call(new Requests.Clocks(shared)), outcome -> {
             if (outcome instanceof Outcome.Done<List<PartitionClock>>(List<PartitionClock> clocks)) {
@@ -112,6 +120,7 @@ public final class Pull {
     private Requests.Pull request(long placement, int ownNumber, List<PartitionClock> clocks, long wallMillis) {
         List<PartitionClock> asked = clocks.stream()
                 .filter(clock -> clock.votesLocally() || !skipped.contains(clock.partition()))
+                .map(clock -> withAllWriteIds.contains(clock.partition()) ? clock.withoutWriteIds() : clock)
                 .toList();
         Set<PartitionId> brief = asked.stream()
                 .map(PartitionClock::partition)
@@ -123,6 +132,11 @@ public final class Pull {
     /** The partitions that the peer has left out so far, or was too busy to send. */
     public Set<PartitionId> withheld() {
         return new TreeSet<>(withheld);
+    }
+
+    /** The partitions whose full answer has begun, and has not been taken up to its end. */
+    public Set<PartitionId> unfinished() {
+        return new TreeSet<>(unfinished);
     }
 
     /** The partition of which a full answer is coming. */
@@ -166,6 +180,9 @@ public final class Pull {
         isJoiningRange =
                 message instanceof PullMessage.Rows rows && rows.whole().isPresent();
         copying = isJoiningRange ? Optional.of(message.partition()) : Optional.empty();
+        if (isJoiningRange) {
+            unfinished.add(message.partition());
+        }
         return absorb(message, MOST_CALLS)
                 .thenCompose(taken -> far.isPresent() || copied.contains(message.partition())
                         ? rest.apply(message)
@@ -177,7 +194,7 @@ public final class Pull {
         return own.call(new Requests.Absorb(message)).thenCompose(outcome -> {
             if (!(outcome instanceof Outcome.Refused<Integer>(Refusal refusal))
                     || refusal.reason() != Refusal.Reason.EXPIRED) {
-                absorbed(outcome);
+                absorbed(message, outcome);
                 return CompletableFuture.completedStage(null);
             } else if (callsLeft == 1 || ended.get()) {
                 giveUp("the next pull continues, since the storage did not take a message in time: "
@@ -189,10 +206,13 @@ public final class Pull {
         });
     }
 
-    private void absorbed(Outcome<Integer> outcome) {
+    private void absorbed(PullMessage message, Outcome<Integer> outcome) {
         isJoiningRange = false;
         if (outcome instanceof Outcome.Done<Integer>(Integer news)) {
             events.addAndGet(news);
+            if (message instanceof PullMessage.End && trouble.isEmpty()) {
+                unfinished.remove(message.partition());
+            }
         } else {
             trouble = "the local storage does not accept the pulled data: " + outcome.trouble();
         }

@@ -1,6 +1,9 @@
 package io.dotkv.replication.move;
 
+import static java.util.Objects.requireNonNull;
+
 import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.ReplicationPorts;
 import io.dotkv.replication.converge.Pull;
 import io.dotkv.replication.route.ReplicaClient;
@@ -11,9 +14,11 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,20 +89,24 @@ public final class Handoff {
         }
         // The other storage pulls from the own one, by the hand of this node.
         Pull pull = new Pull(
-                replica.storage(),
-                own,
-                message -> CompletableFuture.completedStage(null),
-                ended -> surroundings.scheduler().execute(() -> ended(node, missing, ended)));
+                        replica.storage(),
+                        own,
+                        message -> CompletableFuture.completedStage(null),
+                        ended -> surroundings.scheduler().execute(() -> ended(node, missing, ended)))
+                .withAllWriteIds(idsOf(missing.stream().filter(progress::isInterrupted)));
         running.put(node, pull);
-        pull.start(
-                current.placement(),
-                current.agreement().numberOf(node).getAsInt(),
-                missing.stream().map(ReleasedPartition::partition).collect(Collectors.toCollection(LinkedHashSet::new)),
-                0);
+        pull.start(current.placement(), current.agreement().numberOf(node).getAsInt(), idsOf(missing.stream()), 0);
+    }
+
+    private static Set<PartitionId> idsOf(Stream<ReleasedPartition> partitions) {
+        return partitions.map(ReleasedPartition::partition).collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
     private void ended(NodeId node, List<ReleasedPartition> partitions, Pull.Ended ended) {
-        running.remove(node);
+        Set<PartitionId> unfinished = requireNonNull(running.remove(node)).unfinished();
+        partitions.stream()
+                .filter(released -> unfinished.contains(released.partition()))
+                .forEach(progress::interrupted);
         Topology current = topology;
         if (!ended.trouble().isEmpty()) {
             onDone.accept(List.of());

@@ -81,6 +81,13 @@ public record PartitionClock(
         return unnamed.isEmpty() ? clock : clock.minus(unnamed);
     }
 
+    /** This clock, as if the replica knew the write id of none of its events. Retired actors have no write ids. */
+    public PartitionClock withoutWriteIds() {
+        DotSet events = clock.minus(clock.wholeBoots());
+        return new PartitionClock(
+                partition, clock, replica, voting, promises, events, placement, resume, fence, votesLocally);
+    }
+
     /**
      * A replica's promise to accept no further dots from the earlier boots of a node, so that the actors of those boots
      * can be retired. A retirement can be aborted and tried again. Each try fixes the last dot of each of these actors,
