@@ -36,6 +36,7 @@ public final class PromisingStorage extends UnreachableStorage {
 
     public HomePromise.Standing standing = HomePromise.Standing.READY;
     public boolean isUp = true;
+    public boolean isSilent;
     public boolean answersPolls = true;
     public boolean answersPulls = true;
     public boolean answersClocks = true;
@@ -57,6 +58,11 @@ public final class PromisingStorage extends UnreachableStorage {
     @Override
     public boolean isReachable() {
         return isUp;
+    }
+
+    @Override
+    public boolean isSilent() {
+        return isSilent;
     }
 
     @Override

@@ -161,7 +161,7 @@ final class EpochKeeper {
         }
         long nowNanos = clock.monotonicNanos();
         changes.polled(poll.tallies(), poll.sentNanos(), nowNanos);
-        List<EpochPlan> plans = rounds.polled(poll, group.responding(), nowNanos);
+        List<EpochPlan> plans = rounds.polled(poll, group.responding(), group.silent(), nowNanos);
         renewIn(poll.hasNewEpoch() ? 0 : EpochRequest.LEASE_NANOS / 2);
         CompletionStage<Void> change = rounds.mustCompare(poll, plans)
                 ? compare(plans).thenCompose(_ -> proposeAtOnce(poll))

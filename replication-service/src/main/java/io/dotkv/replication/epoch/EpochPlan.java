@@ -103,6 +103,12 @@ record EpochPlan(PromiseTally tally, Step step, int home) {
                 || (step == Step.PROPOSE && !tally.isServed(tally.inForce()) && !tally.isServed(tally.highest()));
     }
 
+    /** The set with the home that the step replaces, if it replaces one. */
+    long replaced() {
+        int present = tally.electorate().homeOf(tally.inForce().isNone() ? tally.highest() : tally.inForce());
+        return changesHome() && present >= 0 ? 1L << present : 0;
+    }
+
     /** The set of the homes that have resigned, and whose events the next home needs for a handover. */
     long predecessors() {
         long set = 0;

@@ -94,7 +94,8 @@ final class EpochRounds {
 
     /** The members that a call for these plans names as those to avoid. A poll has no plans. */
     List<Integer> toAvoid(List<EpochPlan> plans, long nowNanos) {
-        List<Integer> own = observations.toAvoid(plans.stream().anyMatch(EpochPlan::changesHome), nowNanos);
+        long replaced = plans.stream().mapToLong(EpochPlan::replaced).reduce(0, (some, more) -> some | more);
+        List<Integer> own = observations.toAvoid(replaced, nowNanos);
         return plans.stream().anyMatch(plan -> plan.step() == EpochPlan.Step.RESIGN)
                 ? Stream.concat(own.stream(), observations.avoidedHome().stream())
                         .distinct()
@@ -102,11 +103,11 @@ final class EpochRounds {
                 : own;
     }
 
-    List<EpochPlan> polled(LeasePoll.Ended poll, long responding, long nowNanos) {
+    List<EpochPlan> polled(LeasePoll.Ended poll, long responding, long silent, long nowNanos) {
         pollNanos = poll.tookNanos();
         leases.pollTook(pollNanos);
         progress = poll.hasNewEpoch() ? Progress.MADE : Progress.NONE;
-        observations.polled(responding, poll.tallies(), nowNanos);
+        observations.polled(responding, silent, poll.tallies(), nowNanos);
         poll.tallies().stream()
                 .filter(tally -> tally.isServed(tally.inForce()))
                 .map(PromiseTally::inForce)

@@ -68,6 +68,10 @@ record HomeGroup(Topology topology, List<ReplicaClient> replicas, List<Electorat
         return which(replica -> replicas.get(replica).responds());
     }
 
+    long silent() {
+        return which(replica -> replicas.get(replica).isSilent());
+    }
+
     /** The set of the replicas for whose index the condition holds. */
     long which(IntPredicate condition) {
         return electorates.getFirst().indexes(condition);

@@ -14,8 +14,14 @@ import java.util.stream.IntStream;
  */
 final class HomeObservations {
 
-    /** A replica is avoided when it has not responded for this time, which is longer than it takes to reconnect. */
-    private static final long MISSED_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
+    /** A replica is avoided when it has been silent for this time. */
+    private static final long SILENT_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
+
+    /**
+     * A replica is avoided when there has been no connection to it for this time. That is longer than a busy node takes
+     * to reconnect, because the handovers that follow hold up the commands of all nodes.
+     */
+    private static final long UNREACHABLE_NANOS = TimeUnit.MILLISECONDS.toNanos(1_200);
 
     /** The time that the proposal of another coordinator gets to reach all replicas, in addition to two round trips. */
     private static final long PROPOSAL_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
@@ -29,6 +35,7 @@ final class HomeObservations {
     private final boolean isGuest;
     private final long[] missedSinceNanos;
     private long missed;
+    private long silent;
     private long polledNanos;
     private long behind;
     private long avoided;
@@ -55,8 +62,12 @@ final class HomeObservations {
         this.drainBeganNanos = nowNanos - DRAIN_AGAIN_NANOS;
     }
 
-    /** @param responding the set of the replicas that respond. A coordinator without a majority blames none of them */
-    void polled(long responding, List<PromiseTally> tallies, long nowNanos) {
+    /**
+     * @param responding the set of the replicas that respond. A coordinator without a majority blames none of them
+     * @param silentNow the set of those that have missed their heartbeats
+     */
+    void polled(long responding, long silentNow, List<PromiseTally> tallies, long nowNanos) {
+        silent = silentNow;
         long before = nowNanos - polledNanos < REMEMBERED_NANOS ? missed : 0;
         polledNanos = nowNanos;
         missed = group.majority().isReachedBy(responding) ? group.indexes(_ -> true) & ~responding : 0;
@@ -105,22 +116,24 @@ final class HomeObservations {
     /**
      * The members that all coordinators should avoid. A guest from another region blames none.
      *
-     * @param isTakeover whether a home is being replaced. It is then avoided at once, so that a node which hangs again
-     *     and again does not get the commands back each time
+     * @param replaced the set of the homes that are being replaced. They are avoided at once, so that a node which hangs
+     *     again and again does not get the commands back each time
      */
-    List<Integer> toAvoid(boolean isTakeover, long nowNanos) {
+    List<Integer> toAvoid(long replaced, long nowNanos) {
         if (isGuest) {
             return List.of();
         }
         long lately = nowNanos - polledNanos < REMEMBERED_NANOS ? missed : 0;
-        long set = behindAt(nowNanos)
-                | (lately
-                        & group.indexes(
-                                replica -> isTakeover || polledNanos - missedSinceNanos[replica] >= MISSED_NANOS));
+        long set = behindAt(nowNanos) | (lately & (replaced | group.indexes(this::isMissedForLong)));
         return IntStream.range(0, missedSinceNanos.length)
                 .filter(replica -> (set >>> replica & 1) != 0)
                 .mapToObj(group.members()::get)
                 .toList();
+    }
+
+    private boolean isMissedForLong(int replica) {
+        boolean isSilent = (silent >>> replica & 1) != 0;
+        return polledNanos - missedSinceNanos[replica] >= (isSilent ? SILENT_NANOS : UNREACHABLE_NANOS);
     }
 
     /** What a call that asks for a resignation passes on. The home has not heard it from the node that is cut off. */

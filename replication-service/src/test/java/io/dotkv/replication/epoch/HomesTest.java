@@ -105,6 +105,42 @@ class HomesTest {
         assertThat(c.storage(3).blamed).containsExactly(1);
     }
 
+    /** Otherwise a node whose connections are reset would make all others change their homes. */
+    @Test
+    void aReplicaIsAvoidedOnlyIfItsConnectionDoesNotComeBackSoon() {
+        command(1_000);
+        c.storage(2).isUp = false;
+
+        command(1_000);
+        assertThat(c.storage(3).blamed).isEmpty();
+
+        command(1_000);
+        assertThat(c.storage(3).blamed).containsOnly(2);
+    }
+
+    @Test
+    void aSilentReplicaIsAvoidedSooner() {
+        command(1_000);
+        c.storage(2).isSilent = true;
+
+        command(1_100);
+
+        assertThat(c.storage(3).blamed).containsOnly(2);
+    }
+
+    @Test
+    void aTakeoverHasOnlyTheFailedHomeAvoidedAtOnce() {
+        command(1_000);
+        c.beginMove(FIRST, 2, 3, 4);
+        c.storage(1).isUp = false;
+        c.storage(4).isUp = false;
+
+        command(900);
+
+        assertThat(homeOf(FIRST)).isEqualTo("n2");
+        assertThat(c.storage(3).blamed).containsOnly(1);
+    }
+
     /** The pull may wait for a program, which waits for these commands. */
     @Test
     void commandsDoNotWaitForTheTrialOfASuccessor() {
