@@ -47,6 +47,12 @@ final class EpochRounds {
     /** What a majority has promised in the last step. The next poll asks for its leases, which saves a further one. */
     private Map<PartitionId, HomeEpoch> promised = Map.of();
 
+    /**
+     * The set of the homes that the last step has replaced. A proposal that loses blames nobody, because its home still
+     * serves other nodes, and would have to hand over.
+     */
+    private long replaced;
+
     private List<EpochPlan> lastPlans = List.of();
     private int roundsLeft;
     private Progress progress = Progress.NONE;
@@ -89,12 +95,12 @@ final class EpochRounds {
                     new EpochRequest(each.partition(), EpochRequest.Action.LEASE, isOfUse ? epoch : HomeEpoch.NONE));
         }
         promised = Map.of();
+        observations.responded(responding);
         return new LeasePoll(electorates, leases, renewals, pollNanos > EpochRequest.LEASE_NANOS / 2, elapsedNanos);
     }
 
     /** The members that a call for these plans names as those to avoid. A poll has no plans. */
     List<Integer> toAvoid(List<EpochPlan> plans, long nowNanos) {
-        long replaced = plans.stream().mapToLong(EpochPlan::replaced).reduce(0, (some, more) -> some | more);
         List<Integer> own = observations.toAvoid(replaced, nowNanos);
         return plans.stream().anyMatch(plan -> plan.step() == EpochPlan.Step.RESIGN)
                 ? Stream.concat(own.stream(), observations.avoidedHome().stream())
@@ -104,6 +110,7 @@ final class EpochRounds {
     }
 
     List<EpochPlan> polled(LeasePoll.Ended poll, long responding, long silent, long nowNanos) {
+        replaced = 0;
         pollNanos = poll.tookNanos();
         leases.pollTook(pollNanos);
         progress = poll.hasNewEpoch() ? Progress.MADE : Progress.NONE;
@@ -258,6 +265,10 @@ final class EpochRounds {
                         }
                     }
                 }));
+        replaced = lastPlans.stream()
+                .filter(plan -> promised.containsKey(plan.partition()))
+                .mapToLong(EpochPlan::replaced)
+                .reduce(0, (some, more) -> some | more);
     }
 
     /** Ends a round, and tells whether another one follows. */

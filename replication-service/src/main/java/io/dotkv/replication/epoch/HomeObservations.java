@@ -82,6 +82,11 @@ final class HomeObservations {
         }
     }
 
+    /** These replicas respond at the start of a poll, so two short losses of a connection do not count as a long one. */
+    void responded(long responding) {
+        missed &= ~responding;
+    }
+
     /** Whether the last poll has shown that some coordinator cannot use a replica. */
     boolean isAvoided(int replica) {
         return (avoided >>> replica & 1) != 0;
@@ -116,8 +121,8 @@ final class HomeObservations {
     /**
      * The members that all coordinators should avoid. A guest from another region blames none.
      *
-     * @param replaced the set of the homes that are being replaced. They are avoided at once, so that a node which hangs
-     *     again and again does not get the commands back each time
+     * @param replaced the set of the homes that have just been replaced. They are avoided at once, so that a node which
+     *     hangs again and again does not get the commands back each time
      */
     List<Integer> toAvoid(long replaced, long nowNanos) {
         if (isGuest) {

@@ -119,6 +119,22 @@ class HomesTest {
     }
 
     @Test
+    void shortLossesOfAConnectionDoNotAddUp() {
+        command(1_000);
+        c.storage(2).answersPolls = false;
+
+        for (int poll = 0; poll < 10; poll++) {
+            c.storage(2).isUp = true;
+            homes.refresh(FIRST);
+            c.time.runFor(10 * MILLI);
+            c.storage(2).isUp = false;
+            c.time.runFor(400 * MILLI);
+        }
+
+        assertThat(c.storage(1).blamed).isEmpty();
+    }
+
+    @Test
     void aSilentReplicaIsAvoidedSooner() {
         command(1_000);
         c.storage(2).isSilent = true;
