@@ -37,6 +37,7 @@ public final class PromisingStorage extends UnreachableStorage {
     public HomePromise.Standing standing = HomePromise.Standing.READY;
     public boolean isUp = true;
     public boolean isSilent;
+    public boolean hasPrograms;
     public boolean answersPolls = true;
     public boolean answersPulls = true;
     public boolean answersClocks = true;
@@ -90,7 +91,7 @@ public final class PromisingStorage extends UnreachableStorage {
     private HomePromise take(EpochRequest request) {
         EpochAcceptor acceptor = acceptor(request.partition());
         acceptor.take(request, false, cluster.time.monotonicNanos());
-        if (acceptor.close()) {
+        if (!hasPrograms && acceptor.close()) {
             acceptor.resign(request.expected());
         }
         return acceptor.report(standing, cluster.time.monotonicNanos());

@@ -30,6 +30,9 @@ final class HomeObservations {
     private static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long DRAIN_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(6);
 
+    /** The same while the partitions of the group have several homes, because programs wait until they have one. */
+    private static final long UNITE_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final Electorate group;
     private final HomePace pace;
     private final boolean isGuest;
@@ -49,6 +52,7 @@ final class HomeObservations {
     private HomeEpoch highest = HomeEpoch.NONE;
     private long highestSinceNanos;
     private long drainBeganNanos;
+    private boolean hasOneHome = true;
 
     /** @param isGuest whether the coordinator is in another region than the replicas */
     HomeObservations(Electorate group, boolean isGuest, HomePace pace, long nowNanos) {
@@ -74,6 +78,7 @@ final class HomeObservations {
         for (long news = missed & ~before; news != 0; news &= news - 1) {
             missedSinceNanos[Long.numberOfTrailingZeros(news)] = nowNanos;
         }
+        hasOneHome = haveOneHome(tallies);
         HomeEpoch found = tallies.stream().map(PromiseTally::highest).reduce(HomeEpoch.NONE, HomeEpoch::max);
         if (found.isAfter(highest)) {
             highest = found;
@@ -82,7 +87,9 @@ final class HomeObservations {
         }
     }
 
-    /** These replicas respond at the start of a poll, so two short losses of a connection do not count as a long one. */
+    /**
+     * These replicas respond at the start of a poll, so two short losses of a connection do not count as a long one.
+     */
     void responded(long responding) {
         missed &= ~responding;
     }
@@ -115,7 +122,11 @@ final class HomeObservations {
     }
 
     void drains(long nowNanos) {
-        drainBeganNanos = nowNanos - drainBeganNanos < DRAIN_AGAIN_NANOS ? drainBeganNanos : nowNanos;
+        drainBeganNanos = nowNanos - drainBeganNanos < drainAgainNanos() ? drainBeganNanos : nowNanos;
+    }
+
+    private long drainAgainNanos() {
+        return hasOneHome ? DRAIN_AGAIN_NANOS : UNITE_AGAIN_NANOS;
     }
 
     /**
@@ -182,10 +193,10 @@ final class HomeObservations {
                         partial,
                         behindAt(nowNanos) | (knowsWhoIsBehind(poll.sentNanos()) ? behind | doubted : 0),
                         avoided,
-                        !pace.maySpread(nowNanos) && haveOneHome(poll.tallies())),
+                        !pace.maySpread(nowNanos) && hasOneHome),
                 nowNanos - highestSinceNanos < PROPOSAL_NANOS + 2 * poll.tookNanos(),
                 poll.tookNanos() < EpochRequest.LEASE_NANOS,
-                stopping != 0 || drainedNanos < drainNanos || drainedNanos >= DRAIN_AGAIN_NANOS,
+                stopping != 0 || drainedNanos < drainNanos || drainedNanos >= drainAgainNanos(),
                 pace.mayAlign(nowNanos));
     }
 

@@ -14,9 +14,9 @@ import java.util.Set;
  * Determines which released partitions are handed over: a majority of the members that hold the partition now has
  * pulled what it missed. Those can be others than the ones that held it when it was released.
  *
- * <p>A full answer has the write ids after its rows. If it breaks off between them, the member has events whose ids only
- * the released replica may know, and a retry of these writes would count twice once that replica is deleted. So the
- * pulls that follow ask for all write ids.
+ * <p>A full answer has the write ids after its rows. If it breaks off between them, the member has events whose ids
+ * only the released replica may know, and a retry of these writes would count twice once that replica is deleted. So
+ * the pulls that follow ask for all write ids.
  *
  * <p>One thread.
  */

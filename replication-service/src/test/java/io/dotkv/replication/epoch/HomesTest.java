@@ -188,6 +188,21 @@ class HomesTest {
         c.storage(1).lacking.add(FIRST);
     }
 
+    /** Programs over both partitions cannot run until then. */
+    @Test
+    void aHandoverThatGivesAGroupOneHomeIsSoonTriedAgain() {
+        c.lease(FIRST, OF_N2, 1, 2, 3);
+        c.lease(SECOND, OF_N1, 1, 2, 3);
+        c.storage(2).hasPrograms = true;
+        command(700);
+        assertThat(promised(FIRST)).isEqualTo(OF_N2);
+        c.storage(2).hasPrograms = false;
+
+        command(2_000);
+
+        assertThat(homeOf(FIRST)).isEqualTo("n1");
+    }
+
     @Test
     void afterAResignationTheReplicasAreNotComparedAgain() {
         resignAtN2();

@@ -176,7 +176,8 @@ final class AvailableDatabase implements Database {
             ProgramPath next = path.hasHome() ? pathOf(path.scope()) : path;
             SortedMap<Bytes, Bytes> more = new TreeMap<>(groups);
             run.keys().forEach(key -> more.putIfAbsent(Scope.groupOf(key.bytes()), key.bytes()));
-            return pauseIf(isBetweenHomes, caller)
+            // The pauses grow, so that the runs outlast a handover that takes several tries.
+            return pause(isBetweenHomes ? BETWEEN_HOMES_NANOS * (1 + (MAX_RUNS - runsLeft) / 6) : 0, caller)
                     .thenCompose(_ -> runLatched(
                             caller,
                             next,
@@ -199,9 +200,13 @@ final class AvailableDatabase implements Database {
     }
 
     static CompletionStage<Void> pauseIf(boolean isWanted, Requester caller) {
+        return pause(isWanted ? BETWEEN_HOMES_NANOS : 0, caller);
+    }
+
+    private static CompletionStage<Void> pause(long nanos, Requester caller) {
         CompletableFuture<Void> over = new CompletableFuture<>();
-        if (isWanted) {
-            caller.scheduler().schedule(() -> over.complete(null), BETWEEN_HOMES_NANOS);
+        if (nanos > 0) {
+            caller.scheduler().schedule(() -> over.complete(null), nanos);
         } else {
             over.complete(null);
         }
