@@ -77,6 +77,7 @@ public final class NodeServer {
     private final EventLoops loops;
     private final ClientMemory ofClients;
     private final Map<AsciiString, Inflow> inflows;
+    private final long maxCallBytes;
     private final Clock clock = new SystemClock();
     private final ProcessPauses pauses = new ProcessPauses(clock.elapsedNanos());
     private final WatchedConnections watched = new WatchedConnections(pauses, clock, this::controlFlow);
@@ -96,9 +97,10 @@ public final class NodeServer {
         this.gate = newGate(guard, memory, loops.workers());
         this.ofClients = new ClientMemory(memory.clientRequestBytes(), memory.clientReplyBytes());
         this.inflows = inflowsOf(services);
+        this.maxCallBytes = Math.min(MAX_MESSAGE_BYTES, memory.incomingBytes());
         ByteBudget unsent = new ByteBudget(memory.unsentAnswerBytes());
         this.names = services.stream().map(LayerService::name).toList();
-        IncomingRequests incoming = new IncomingRequests(memory.incomingBytes());
+        IncomingRequests incoming = new IncomingRequests(memory, ofClients.requests());
         NettyServerBuilder builder = NettyServerBuilder.forAddress(settings.address())
                 .bossEventLoopGroup(loops.workers())
                 .workerEventLoopGroup(loops.workers())
@@ -158,7 +160,7 @@ public final class NodeServer {
     }
 
     private void controlFlow(Http2ConnectionHandler http2) {
-        http2.decoder().frameListener(new StreamWindows(http2, inflows, ofClients.requests()));
+        http2.decoder().frameListener(new StreamWindows(http2, inflows, ofClients.requests(), maxCallBytes));
     }
 
     @SuppressWarnings("deprecation") // BloomRPC and older grpcurl know only v1alpha.

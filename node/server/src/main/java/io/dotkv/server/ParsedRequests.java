@@ -83,6 +83,11 @@ final class ParsedRequests implements ServerInterceptor {
                 super.onMessage((Q) security.bounded(
                         call.getMethodDescriptor(), (InputStream) bytes, NodeServer.MAX_MESSAGE_BYTES));
             } catch (StatusRuntimeException e) {
+                if (e.getTrailers() != null && e.getStatus().getCode() == Status.Code.RESOURCE_EXHAUSTED) {
+                    // The node has no room to unpack the message now.
+                    call.refuse(e);
+                    return;
+                }
                 // A compressed message that is too large when it is unpacked ends the parse without a cause.
                 if (!(e.getCause() instanceof InvalidProtocolBufferException)
                         && e.getStatus().getCode() != Status.Code.RESOURCE_EXHAUSTED) {
@@ -93,6 +98,10 @@ final class ParsedRequests implements ServerInterceptor {
                                 + call.getMethodDescriptor().getFullMethodName() + ": "
                                 + e.getStatus().getDescription())
                         .asRuntimeException());
+            } finally {
+                if (!call.getMethodDescriptor().getType().clientSendsOneMessage()) {
+                    IncomingRequests.handled();
+                }
             }
         }
 

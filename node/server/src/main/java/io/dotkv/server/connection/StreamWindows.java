@@ -1,11 +1,14 @@
 package io.dotkv.server.connection;
 
 import io.dotkv.kernel.MemoryAccount;
+import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
@@ -18,7 +21,7 @@ import java.util.Map;
 /**
  * Lets the large requests of one gRPC connection wait by flow control. A stream begins with a small window, which
  * brings the length of its message. The window of a client's single call opens when that much memory is reserved. Other
- * calls of the connection go on meanwhile.
+ * calls of the connection go on meanwhile. A message that could never fit is refused by its length.
  *
  * <p>Threading: the loop of the connection.
  */
@@ -32,11 +35,18 @@ public final class StreamWindows extends Http2FrameListenerDecorator {
     private static final int CONNECTION_BYTES = 8 << 20;
     private static final int PREFIX_BYTES = 5;
 
+    /**
+     * The frames of a longer message are copied. As parts of the buffers in which they were read, they would hold more
+     * than twice their size until the message is whole.
+     */
+    private static final int UNCOPIED_BYTES = 4 << 20;
+
     private final Http2ConnectionHandler transport;
     private final Map<AsciiString, Inflow> byPath;
     private final MemoryAccount requests;
+    private final long maxCallBytes;
 
-    /** A single call has its {@link Inflow} there until its first data, and then its {@link CallRoom} or nothing. */
+    /** A single call has its {@link Inflow} there until its first data, and then {@link Admitted} or nothing. */
     private final Http2Connection.PropertyKey key;
 
     /** Who sends what in an rpc. Calls between nodes never wait, because the requests of clients wait for them. */
@@ -47,16 +57,24 @@ public final class StreamWindows extends Http2FrameListenerDecorator {
         PEER_STREAM
     }
 
-    public StreamWindows(Http2ConnectionHandler transport, Map<AsciiString, Inflow> byPath, MemoryAccount requests) {
+    private record Admitted(CallRoom room, long messageBytes) {}
+
+    /** @param maxCallBytes the longest message of a client's single call */
+    public StreamWindows(
+            Http2ConnectionHandler transport,
+            Map<AsciiString, Inflow> byPath,
+            MemoryAccount requests,
+            long maxCallBytes) {
         super(transport.decoder().frameListener());
         this.transport = transport;
         this.byPath = byPath;
         this.requests = requests;
+        this.maxCallBytes = maxCallBytes;
         this.key = transport.connection().newKey();
         transport.connection().addListener(new Http2ConnectionAdapter() {
             @Override
             public void onStreamClosed(Http2Stream stream) {
-                if (stream.getProperty(key) instanceof CallRoom room) {
+                if (stream.getProperty(key) instanceof Admitted(CallRoom room, long _)) {
                     room.release();
                 }
             }
@@ -108,16 +126,44 @@ public final class StreamWindows extends Http2FrameListenerDecorator {
             throws Http2Exception {
         Http2Stream stream = transport.connection().stream(id);
         Object state = stream.getProperty(key);
-        if (state instanceof CallRoom room) {
+        if (state instanceof Admitted(CallRoom room, long messageBytes)) {
             room.received(isLast);
+            if (messageBytes > UNCOPIED_BYTES) {
+                return readCopy(context, id, data, padding, isLast);
+            }
         } else if (state instanceof Inflow inflow && !isLast) {
             stream.removeProperty(key);
             long length = data.readableBytes() < PREFIX_BYTES ? 0 : data.getUnsignedInt(data.readerIndex() + 1);
-            if (length > CallRoom.FREE_BYTES) {
+            if (inflow == Inflow.CLIENT_CALL && length > maxCallBytes) {
+                throw refuse(context, id, length);
+            } else if (length > CallRoom.FREE_BYTES) {
                 admit(context, stream, inflow, length);
             }
         }
         return super.onDataRead(context, id, data, padding, isLast);
+    }
+
+    private int readCopy(ChannelHandlerContext context, int id, ByteBuf data, int padding, boolean isLast)
+            throws Http2Exception {
+        ByteBuf copy = context.alloc().directBuffer(data.readableBytes()).writeBytes(data);
+        try {
+            return super.onDataRead(context, id, copy, padding, isLast);
+        } finally {
+            copy.release();
+        }
+    }
+
+    /** Answers a call before its request has arrived. The returned error ends the stream, as in RFC 9113, 8.1. */
+    private Http2Exception refuse(ChannelHandlerContext context, int id, long length) {
+        String message = "The request has " + length + " bytes, and this node takes at most " + maxCallBytes
+                + " in one call. Nothing was done. Send less at once.";
+        Http2Headers trailers = new DefaultHttp2Headers()
+                .status("200")
+                .add("content-type", "application/grpc")
+                .addInt("grpc-status", Status.Code.RESOURCE_EXHAUSTED.value())
+                .add("grpc-message", message);
+        var _ = transport.encoder().writeHeaders(context, id, trailers, 0, true, context.newPromise());
+        return Http2Exception.streamError(id, Http2Error.NO_ERROR, "%s", message);
     }
 
     /** A stranger keeps its first window, so that it holds up nobody. */
@@ -130,7 +176,7 @@ public final class StreamWindows extends Http2FrameListenerDecorator {
             return;
         }
         CallRoom room = new CallRoom(connection, requests);
-        stream.setProperty(key, room);
+        stream.setProperty(key, new Admitted(room, length));
         resize(transport, context, stream.id(), 0);
         room.reserve(length, () -> {
             if (stream.state().remoteSideOpen()) {

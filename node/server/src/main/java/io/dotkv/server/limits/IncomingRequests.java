@@ -1,10 +1,12 @@
 package io.dotkv.server.limits;
 
 import io.dotkv.kernel.ByteBudget;
+import io.dotkv.kernel.MemoryAccount;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
+import java.io.IOException;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -12,16 +14,26 @@ import org.jspecify.annotations.Nullable;
  * Limits the bytes of partially received requests, which the transport keeps outside of the heap. Large requests
  * usually wait for their room, but each has sent its first window by then, and some do not announce their length.
  * Beyond this limit a single call is refused before anything is done. Streams are not: they bring one message after the
- * other. Any thread.
+ * other.
+ *
+ * <p>Also limits what compressed requests take on the heap. Their size is known only when they have arrived, so they
+ * cannot wait for it. Any thread.
  */
 public final class IncomingRequests extends ServerStreamTracer.Factory {
     private static final Context.Key<Incoming> OF_CALL = Context.key("dotkv-incoming");
     private static final int SMALL_BYTES = 63 << 10;
 
-    private final ByteBudget bytes;
+    /** An unpacked request is in memory as bytes, as a parsed message, and as an operation. */
+    private static final int COPIES = 3;
 
-    public IncomingRequests(long maxBytes) {
-        this.bytes = new ByteBudget(maxBytes);
+    private final ByteBudget bytes;
+    private final MemoryAccount requests;
+    private final long maxUnpackedBytes;
+
+    public IncomingRequests(MemoryPlan memory, MemoryAccount requests) {
+        this.bytes = new ByteBudget(memory.incomingBytes());
+        this.requests = requests;
+        this.maxUnpackedBytes = memory.unpackedRequestBytes();
     }
 
     @Override
@@ -56,9 +68,32 @@ public final class IncomingRequests extends ServerStreamTracer.Factory {
         }
     }
 
+    /**
+     * Reserves the memory for so many unpacked bytes of the present call's request, until {@link #handled} or the end
+     * of the call. Without room, it throws the refusal of {@link NoRoom#forRequest}.
+     *
+     * @throws IOException if no request may be so large
+     */
+    static void unpacked(long totalBytes) throws IOException {
+        Incoming incoming = OF_CALL.get();
+        if (incoming != null && totalBytes > SMALL_BYTES) {
+            incoming.reserveUnpacked(totalBytes);
+        }
+    }
+
+    /** The handler of a stream has taken the last message of the present call. */
+    public static void handled() {
+        Incoming incoming = OF_CALL.get();
+        if (incoming != null) {
+            incoming.unpacked.release();
+        }
+    }
+
     /** What has come in of the next message of one call. The transport's thread, but for the end. */
     private final class Incoming extends ServerStreamTracer {
         private final ByteBudget.Share ofCall = bytes.new Share();
+        private final MemoryAccount.Reservation unpacked = requests.new Reservation();
+        private volatile boolean isClosed;
         private volatile @Nullable Runnable refusal;
         private LongConsumer listener = _ -> {};
 
@@ -80,6 +115,21 @@ public final class IncomingRequests extends ServerStreamTracer.Factory {
             }
         }
 
+        /** Under load, the requests that have waited fill the account. So unpacked ones may fill as much again. */
+        void reserveUnpacked(long totalBytes) throws IOException {
+            if (totalBytes > maxUnpackedBytes) {
+                throw new IOException("it has more than " + maxUnpackedBytes + " bytes when it is unpacked");
+            } else if (requests.heldBytes() - unpacked.bytes() > 2 * requests.maxBytes()) {
+                unpacked.release();
+                throw NoRoom.forRequest();
+            }
+            unpacked.resize(COPIES * totalBytes);
+            // Another thread can end the call meanwhile.
+            if (isClosed) {
+                unpacked.release();
+            }
+        }
+
         @Override
         public void inboundMessageRead(int number, long wireBytes, long messageBytes) {
             ofCall.release();
@@ -87,7 +137,9 @@ public final class IncomingRequests extends ServerStreamTracer.Factory {
 
         @Override
         public void streamClosed(Status status) {
+            isClosed = true;
             ofCall.release();
+            unpacked.release();
         }
     }
 }

@@ -223,6 +223,11 @@ public record MemoryPlan(long limit, long heap, long blockCache, long memtables,
         return network / 2;
     }
 
+    /** Of the heap: one compressed request, when it is unpacked. It is then in memory three times. */
+    public long unpackedRequestBytes() {
+        return heap / 5;
+    }
+
     /** Of the network: answers to single calls that have not gone out. */
     public long unsentAnswerBytes() {
         return network / 4;

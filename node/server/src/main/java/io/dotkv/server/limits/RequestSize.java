@@ -1,12 +1,13 @@
 package io.dotkv.server.limits;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
 import io.grpc.KnownLength;
 import io.grpc.Status;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 
@@ -23,6 +24,7 @@ public final class RequestSize {
 
     private static final int MAX_FIELDS = 500_000;
     private static final int MAX_DEPTH = 100;
+    private static final int PIECE_BYTES = 64 << 10;
 
     /** An unknown field takes as much as so many known ones. */
     private static final int UNKNOWN_FIELD = 10;
@@ -38,7 +40,7 @@ public final class RequestSize {
     public static InputStream checked(InputStream request, Descriptor type, int maxBytes) {
         try {
             boolean isPlain = request instanceof KnownLength && request.markSupported();
-            InputStream bytes = isPlain ? request : new ByteArrayInputStream(request.readNBytes(maxBytes + 1));
+            InputStream bytes = isPlain ? request : unpack(request, maxBytes);
             int length = bytes.available();
             if (length > maxBytes) {
                 throw new IOException("it has more than " + maxBytes + " bytes");
@@ -54,6 +56,18 @@ public final class RequestSize {
         } catch (IOException e) {
             throw Status.RESOURCE_EXHAUSTED.withDescription(e.getMessage()).asRuntimeException();
         }
+    }
+
+    /** Stops after {@code maxBytes}. The bytes stay in pieces, because one array would be a further copy. */
+    private static InputStream unpack(InputStream request, int maxBytes) throws IOException {
+        ByteString all = ByteString.empty();
+        byte[] piece;
+        do {
+            piece = request.readNBytes(PIECE_BYTES);
+            all = all.concat(UnsafeByteOperations.unsafeWrap(piece));
+            IncomingRequests.unpacked(all.size());
+        } while (piece.length == PIECE_BYTES && all.size() <= maxBytes);
+        return all.newInput();
     }
 
     private void count(CodedInputStream in, Descriptor type, int depth) throws IOException {

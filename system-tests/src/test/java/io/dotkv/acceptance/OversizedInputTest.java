@@ -1,0 +1,180 @@
+package io.dotkv.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.dotkv.commands.Reply;
+import io.dotkv.launcher.RespClient;
+import io.dotkv.proto.replication.v1.GetRequest;
+import io.dotkv.proto.replication.v1.PutRequest;
+import io.grpc.StatusRuntimeException;
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Several clients at once send a node of the least memory an input beyond a limit. Together the inputs would take more
+ * than its heap. Each client gets an error that names the limit, and nothing is stored. An input that announces its
+ * size is refused before the client has sent the rest.
+ */
+@Tag("acceptance")
+@Nodes(1)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class OversizedInputTest {
+    private static final int CLIENTS = 8;
+    private static final int MIB = 1 << 20;
+
+    @AutoClose
+    private final RunningCluster cluster =
+            new RunningCluster(1, node -> node.withRedis().start(), "--memory-mib=512", "--metrics=127.0.0.1:0");
+
+    private final RunningNode node = cluster.node(1);
+
+    private interface Client {
+        void run() throws Exception;
+    }
+
+    @AfterEach
+    void theNodeServesAndHasStoredNothing() throws Exception {
+        assertThat(node.logLines()).noneMatch(line -> line.contains("OutOf") || line.contains(" ERROR "));
+        try (RespClient client = node.connectRedis()) {
+            assertThat(client.call("GET", "k")).isNull();
+        }
+        Calls.await(
+                "all reservations have returned",
+                () -> node.metrics()
+                                .lines()
+                                .filter(line -> line.matches("dotkv_server_reserved_bytes\\{.*} 0(\\.0)?"))
+                                .count()
+                        == 2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"*3 $3 SET $1 k $500000000", "*100000000 $5 RPUSH $1 k"})
+    void aRedisRequestIsRefusedByItsAnnouncedSize(String lines) throws Exception {
+        together(() -> {
+            try (RespClient client = node.connectRedis()) {
+                client.write(lines.replace(" ", "\r\n") + "\r\n");
+                assertThat(client.rest()).startsWith("-ERR Protocol error").contains("MiB");
+            }
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            SETRANGE;k;600000000;x                                                  | maximum allowed size
+            SETBIT;k;99999999999;1                                                  | out of range
+            EVAL;return string.rep('x', 2^30);0                                     | OOM
+            EVAL;local all = {} while true do all[#all + 1] = {} end;0              | OOM
+            EVAL;redis.call('sadd', 's', 1) return redis.call('srandmember', 's', -2^30);0 | 250000 items
+            """)
+    void aShortCommandThatAsksForTooMuchIsRefused(String words, String limit) throws Exception {
+        together(() -> {
+            try (RespClient client = node.connectRedis()) {
+                client.send((Object[]) words.split(";"));
+                assertThat(errorOf(client.reply())).contains(limit);
+            }
+        });
+    }
+
+    @Test
+    void aTransactionIsDiscardedWhenItsCommandsPassTheLimit() throws Exception {
+        byte[] command = RespClient.frame("SET", "k", "x".repeat(MIB));
+        together(() -> {
+            try (RespClient client = node.connectRedis()) {
+                client.call("MULTI");
+                Reply reply = Reply.OK;
+                for (int sent = 0; sent < 70 && !(reply instanceof Reply.Failed); sent++) {
+                    client.write(command);
+                    reply = client.reply();
+                }
+                assertThat(errorOf(reply)).contains("MiB");
+                client.send("EXEC");
+                assertThat(errorOf(client.reply())).startsWith("EXECABORT");
+            }
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            identity, 31, INVALID_ARGUMENT: .*value
+            identity, 33, RESOURCE_EXHAUSTED: .*at most 33554432
+            identity, 70, RESOURCE_EXHAUSTED: .*at most 33554432
+            gzip,     36, INVALID_ARGUMENT: .*value|RESOURCE_EXHAUSTED: .*nothing was done
+            gzip,     60, INVALID_ARGUMENT: .*when it is unpacked|RESOURCE_EXHAUSTED: .*nothing was done
+            """)
+    void aLargeMessageOfGrpcIsRefused(String compression, int mib, String refusal) throws Exception {
+        PutRequest put = PutRequest.newBuilder()
+                .setKey("k")
+                .setRawValue(ByteString.copyFrom(Collections.nCopies(mib, ByteString.copyFrom(new byte[MIB]))))
+                .build();
+        Client client = () -> assertThatThrownBy(
+                        () -> node.replication().withCompression(compression).put(put))
+                .isInstanceOf(StatusRuntimeException.class)
+                .hasMessageFindingMatch(refusal);
+        together(client);
+    }
+
+    @Test
+    void aCompressedMessageWithinTheLimitsIsTaken() {
+        String value = "x".repeat(MIB);
+        node.replication()
+                .withCompression("gzip")
+                .put(PutRequest.newBuilder().setKey("fits").setValue(value).build());
+
+        assertThat(node.replication()
+                        .get(GetRequest.newBuilder().setKey("fits").build())
+                        .getValues(0)
+                        .getValue())
+                .isEqualTo(value);
+    }
+
+    @Test
+    void aBodyOfHttpIsRefusedByItsAnnouncedSize() throws Exception {
+        together(() -> {
+            try (Socket socket = new Socket("localhost", node.port())) {
+                socket.setSoTimeout(60_000);
+                socket.getOutputStream()
+                        .write(("PUT /v1/keys/k HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n"
+                                        + "Content-Length: 1000000000\r\n\r\n")
+                                .getBytes(StandardCharsets.US_ASCII));
+                assertThat(new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8))
+                                .readLine())
+                        .startsWith("HTTP/1.1 413");
+            }
+        });
+    }
+
+    private static String errorOf(Reply reply) {
+        assertThat(reply).isInstanceOf(Reply.Failed.class);
+        return ((Reply.Failed) reply).text();
+    }
+
+    private static void together(Client client) throws Exception {
+        Callable<Boolean> task = () -> {
+            client.run();
+            return true;
+        };
+        try (ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
+            List<Future<Boolean>> all = clients.invokeAll(Collections.nCopies(CLIENTS, task));
+            for (Future<Boolean> each : all) {
+                each.get();
+            }
+        }
+    }
+}
