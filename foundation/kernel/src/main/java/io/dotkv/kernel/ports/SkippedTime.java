@@ -5,6 +5,9 @@ public final class SkippedTime {
     /** Smaller steps count once they add up to this. It is well within the margin of the shortest lease. */
     private static final long STEP_NANOS = 10_000_000;
 
+    /** Wall time is rounded down to this, so a step may be longer than it seems by as much. */
+    private static final long ROUNDING_NANOS = 1_000_000;
+
     private final Clock clock;
     private volatile long skippedNanos;
 
@@ -31,7 +34,7 @@ public final class SkippedTime {
         long expectedNanos = wallNanos() - offsetNanos;
         long aheadNanos = expectedNanos - clock.monotonicNanos();
         if (aheadNanos > STEP_NANOS) {
-            skippedNanos += aheadNanos;
+            skippedNanos += aheadNanos + ROUNDING_NANOS;
             offsetNanos += aheadNanos;
         } else if (beforeNanos - expectedNanos > STEP_NANOS) {
             offsetNanos -= beforeNanos - expectedNanos;

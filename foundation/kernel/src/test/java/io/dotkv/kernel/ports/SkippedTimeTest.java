@@ -29,15 +29,23 @@ class SkippedTimeTest {
 
     @Test
     void aWallClockThatIsSetBackHidesNeitherAnEarlierSleepNorALaterOne() {
-        assertThat(afterStep(4_000)).isEqualTo(4_000);
-        assertThat(afterStep(-60_000)).isEqualTo(4_000);
-        assertThat(afterStep(1_000)).isEqualTo(5_000);
+        assertThat(afterStep(4_000)).isEqualTo(4_001);
+        assertThat(afterStep(-60_000)).isEqualTo(4_001);
+        assertThat(afterStep(1_000)).isEqualTo(5_002);
+    }
+
+    @Test
+    void aSleepThatEndsWithinAMillisecondOfWallTimeCountsWhole() {
+        // After a sleep of 100.9 ms, the wall clock shows 100 ms more.
+        offsetMillis += 100;
+
+        assertThat(skipped.nanosAt(clock.monotonicNanos())).isGreaterThanOrEqualTo(100_900_000);
     }
 
     @Test
     void shortSleepsAddUp() {
         assertThat(afterStep(6)).isZero();
-        assertThat(afterStep(6)).isEqualTo(12);
+        assertThat(afterStep(6)).isEqualTo(13);
     }
 
     @Test
