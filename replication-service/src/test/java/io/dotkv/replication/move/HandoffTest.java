@@ -112,10 +112,10 @@ class HandoffTest {
                 new ReplicationPorts(
                         time, time, time, Runnable::run, new SeededRandom(1), ReplicationSettings.DEFAULTS, _ -> {}),
                 told::add);
-        handoff.topology(
-                new TopologyTracker(Optional.of(own), (_, _) -> Optional.of(other), ReplicationSettings.DEFAULTS.calls())
-                        .of(new AgreeingCluster(1, 3, "a", "b").now())
-                        .orElseThrow());
+        handoff.topology(new TopologyTracker(
+                        Optional.of(own), (_, _) -> Optional.of(other), ReplicationSettings.DEFAULTS.calls())
+                .of(new AgreeingCluster(1, 3, "a", "b").now())
+                .orElseThrow());
         return handoff;
     }
 
