@@ -7,6 +7,8 @@ import io.dotkv.kernel.ports.Scheduler;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The one reservation for the replies and intermediate results of a client's running request. Up to the client's
@@ -29,9 +31,6 @@ public final class ReplyRoom {
 
     private static final long LATCHED_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /** The node of a forwarded program has reserved nothing. So it runs a program with a larger reply itself. */
-    private static final long FORWARDED_BYTES = 1 << 20;
-
     /** A request that has given way asks for this multiple of what it lacked, so that it runs only a few times. */
     private static final int GROWTH = 4;
 
@@ -47,7 +46,10 @@ public final class ReplyRoom {
 
     private volatile long lackedBytes;
     private volatile boolean mayGiveWay = true;
-    private volatile boolean isForwarded;
+
+    /** Of a forwarded program: takes room for a reply of so many bytes on the way to its node, if there is some. */
+    private volatile @Nullable LongPredicate wayBack;
+
     private int holds;
     private int latchedHolds;
 
@@ -148,12 +150,12 @@ public final class ReplyRoom {
     }
 
     /** Notes that the request is a program of another node, to which it returns if it gives way. */
-    public void forwarded() {
-        isForwarded = true;
+    public void forwarded(LongPredicate admitsReply) {
+        wayBack = admitsReply;
     }
 
     boolean isForwarded() {
-        return isForwarded;
+        return wayBack != null;
     }
 
     /** Reserves what is kept and so much more, unless that would have to wait. The caller must have a hold. */
@@ -196,7 +198,8 @@ public final class ReplyRoom {
     /** Whether the reply of a program has room until it is sent. Ask before the commit. */
     boolean admits(long replyBytes) {
         Hold hold = hold();
-        boolean hasRoom = (!isForwarded || replyBytes <= FORWARDED_BYTES) && tryReserve(replyBytes);
+        LongPredicate way = wayBack;
+        boolean hasRoom = (way == null || way.test(replyBytes)) && tryReserve(replyBytes);
         hold.close();
         return hasRoom;
     }

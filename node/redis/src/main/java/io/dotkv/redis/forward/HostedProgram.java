@@ -1,6 +1,7 @@
 package io.dotkv.redis.forward;
 
 import io.dotkv.bus.Topic;
+import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.redis.forward.FromHome.Relayed;
@@ -37,11 +38,15 @@ final class HostedProgram implements RemoteClient {
 
     private static final int CALLS_OF_MESSAGE = 128;
 
+    /** The client's node has reserved nothing. So it runs a program with a larger reply itself. */
+    private static final long MAX_REPLY_BYTES = 1 << 20;
+
     private final long id;
     private final String node;
     private final long slowMicros;
     private final Sender<FromHome> stream;
     private final Scheduler scheduler;
+    private final ByteBudget.Share reply;
     private List<EndedCall> calls = new ArrayList<>();
     private CompletableFuture<Boolean> hasRoom = CompletableFuture.completedFuture(true);
     private final CompletableFuture<Boolean> isWaived = new CompletableFuture<>();
@@ -49,7 +54,10 @@ final class HostedProgram implements RemoteClient {
     private long windowBytes;
     private volatile boolean hasMonitorGap;
 
-    HostedProgram(long id, String node, long slowMicros, Sender<FromHome> stream, Scheduler scheduler) {
+    /** @param replies counts the large replies for this stream that wait for their commits */
+    HostedProgram(
+            long id, String node, long slowMicros, Sender<FromHome> stream, ByteBudget replies, Scheduler scheduler) {
+        this.reply = replies.new Share();
         this.id = id;
         this.node = node;
         this.slowMicros = slowMicros;
@@ -152,7 +160,13 @@ final class HostedProgram implements RemoteClient {
         return taken;
     }
 
+    /** Takes room for a large reply on the stream, unless that is congested or soon will be. */
+    boolean admitsReply(long bytes) {
+        return bytes <= MAX_REPLY_BYTES && !stream.isBehind() && reply.grow(bytes);
+    }
+
     void end(ProgramOutcome outcome) {
+        reply.release();
         stream.send(new FromHome.Ended(id, takeCalls(), outcome));
     }
 }

@@ -1,6 +1,7 @@
 package io.dotkv.redis.forward;
 
 import io.dotkv.commands.Reply;
+import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.MemoryAccount;
 import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.kernel.trace.TraceContext;
@@ -38,6 +39,9 @@ public final class ProgramHost {
 
     /** The memory that a program takes in addition to its requests. */
     private static final long PROGRAM_BYTES = 4 << 10;
+
+    /** The large replies that wait for their commits have at most so many bytes for each stream. */
+    private static final long ADMITTED_REPLY_BYTES = 4 << 20;
 
     private final Sessions sessions;
     private final Databases databases;
@@ -99,6 +103,7 @@ public final class ProgramHost {
         private final Principal peer;
         private final Scheduler scheduler;
         private final Sender<FromHome> answers;
+        private final ByteBudget replies = new ByteBudget(ADMITTED_REPLY_BYTES);
 
         /** The running programs by their ids. It is used only on the scheduler. */
         private final LinkedHashMap<Long, HostedProgram> hostedPrograms = new LinkedHashMap<>();
@@ -151,7 +156,7 @@ public final class ProgramHost {
         private void begin(ToHome.Run run) {
             ForwardedProgram forwarded = run.program();
             HostedProgram hostedProgram =
-                    new HostedProgram(run.id(), node, forwarded.client().slowMicros(), answers, scheduler);
+                    new HostedProgram(run.id(), node, forwarded.client().slowMicros(), answers, replies, scheduler);
             if (databases.clock().elapsedNanos() - run.latestNanos() > 0) {
                 hostedProgram.end(NotBegun.LATE);
                 return;
@@ -173,18 +178,22 @@ public final class ProgramHost {
             databases.countClients(1);
             var _ = session.caller().guard(() -> run(session, program)).thenAccept(reply -> {
                 hostedPrograms.remove(run.id());
-                hostedProgram.end(
-                        session.caller().isGivenBack() || reply.equals(ReplyRoom.NO_ROOM)
-                                ? NotBegun.UNABLE
-                                : new ProgramOutcome.Done(
-                                        reply,
-                                        session.caller().footprint(),
-                                        ports.scripts().compiledFor(session)));
-                held.release();
-                session.caller().room().end();
-                databases.countClients(-1);
-                leave();
+                try {
+                    hostedProgram.end(outcomeOf(session, reply));
+                } finally {
+                    held.release();
+                    session.caller().room().end();
+                    databases.countClients(-1);
+                    leave();
+                }
             });
+        }
+
+        private ProgramOutcome outcomeOf(Session session, Reply reply) {
+            return session.caller().isGivenBack() || reply.equals(ReplyRoom.NO_ROOM)
+                    ? NotBegun.UNABLE
+                    : new ProgramOutcome.Done(
+                            reply, session.caller().footprint(), ports.scripts().compiledFor(session));
         }
 
         /** Opens the session for a forwarded program. Null if this node cannot run it as the client's node would. */
@@ -206,7 +215,7 @@ public final class ProgramHost {
             Session session = sessions.openFor(
                     hostedProgram, scheduler, new RequestContext(user, client::address, RPC, RPC, TraceContext.NONE));
             session.select(database);
-            session.caller().room().forwarded();
+            session.caller().room().forwarded(hostedProgram::admitsReply);
             session.caller().copies(client.copies());
             ProgramTicket ticket = forwarded.ticket();
             if (ticket != null) {
