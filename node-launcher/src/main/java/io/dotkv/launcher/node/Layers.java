@@ -112,7 +112,8 @@ final class Layers {
                 ports.channels(),
                 ports::exchange,
                 defaults.with(defaults.inFlight().withBytes(settings.memory().unsentCallBytes())),
-                settings.eventLoops());
+                settings.eventLoops(),
+                settings.memory().incomingPageBytes());
         this.diagnostics = new Diagnostics(
                 settings.name().name(), settings.live(), ports.clock(), peers::channelOf, this::clusterId);
         assembly.onClose(diagnostics::close);

@@ -2,6 +2,7 @@ package io.dotkv.launcher.node;
 
 import io.dotkv.cluster.api.Agreement;
 import io.dotkv.cluster.api.Member;
+import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.replication.api.StorageDirectory;
 import io.dotkv.server.PeerChannels;
@@ -37,6 +38,7 @@ final class PeerStorages implements StorageDirectory, AutoCloseable {
     private final Function<Executor, ExchangePorts> ports;
     private final int loops;
     private final ExchangeSettings settings;
+    private final ByteBudget pageMemory;
     private final Map<Target, Client> peers = new ConcurrentHashMap<>();
     private volatile @Nullable Client own;
     private volatile Partitioning partitioning = new Partitioning(1);
@@ -46,7 +48,13 @@ final class PeerStorages implements StorageDirectory, AutoCloseable {
 
     private record Client(String name, Channel channel, RemoteStorage storage) {}
 
-    PeerStorages(PeerChannels channels, Function<Executor, ExchangePorts> ports, ExchangeSettings settings, int loops) {
+    PeerStorages(
+            PeerChannels channels,
+            Function<Executor, ExchangePorts> ports,
+            ExchangeSettings settings,
+            int loops,
+            long pageBytes) {
+        this.pageMemory = new ByteBudget(pageBytes);
         this.loops = loops;
         this.channels = channels;
         this.ports = ports;
@@ -111,7 +119,8 @@ final class PeerStorages implements StorageDirectory, AutoCloseable {
                         .toList(),
                 () -> partitioning,
                 true);
-        return new Client(name, connections.getFirst().channel(), new RemoteStorage(name, routes, settings));
+        return new Client(
+                name, connections.getFirst().channel(), new RemoteStorage(name, routes, settings, pageMemory));
     }
 
     private Stream<Client> all() {

@@ -18,6 +18,9 @@ import java.util.Map;
  */
 public record RowPage(
         List<KeyedRow> rows, boolean last, Map<PartitionId, DotSet> covered, Map<PartitionId, RowTally> tallies) {
+    /** A page has no more bytes than this, but for one row: two values of the usual largest size. */
+    public static final int FULL_BYTES = (2 << 20) + (64 << 10);
+
     public RowPage(List<KeyedRow> rows, boolean last, Map<PartitionId, DotSet> covered) {
         this(rows, last, covered, Map.of());
     }

@@ -1,6 +1,7 @@
 package io.dotkv.storage.grpc;
 
 import com.google.protobuf.Message;
+import io.dotkv.kernel.ByteBudget;
 import io.dotkv.proto.storage.v1.AbsorbRequest;
 import io.dotkv.proto.storage.v1.DescribeRequest;
 import io.dotkv.proto.storage.v1.FenceHintsResponse;
@@ -9,6 +10,7 @@ import io.dotkv.proto.storage.v1.GetDamagedRequest;
 import io.dotkv.proto.storage.v1.GetFullnessRequest;
 import io.dotkv.proto.storage.v1.GetUsageRequest;
 import io.dotkv.proto.storage.v1.KeepHintResponse;
+import io.dotkv.proto.storage.v1.ScanResponse;
 import io.dotkv.proto.storage.v1.StorageServiceGrpc;
 import io.dotkv.proto.storage.v1.StorageServiceGrpc.StorageServiceStub;
 import io.dotkv.proto.storage.v1.TakeDueGroupsRequest;
@@ -19,6 +21,7 @@ import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
+import io.dotkv.storage.api.RowPage;
 import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.StorageCall;
 import io.dotkv.storage.grpc.codec.CacheCodec;
@@ -65,19 +68,29 @@ public final class RemoteStorage implements Storage {
     private final ExchangeSettings settings;
     private final StorageServiceStub stub;
     private final ExchangeLinks links;
+    private final IncomingPages pages;
 
     /** Begins to connect. {@code peer} is the node or address by which messages name the other process. */
     public RemoteStorage(String peer, Channel channel, ExchangePorts ports, ExchangeSettings settings) {
-        this(peer, ExchangeRoutes.of(channel, ports), settings);
+        this(
+                peer,
+                ExchangeRoutes.of(channel, ports),
+                settings,
+                new ByteBudget(settings.inFlight().bytes()));
     }
 
-    /** Begins to connect, with a stream on each of several connections. */
-    public RemoteStorage(String peer, ExchangeRoutes routes, ExchangeSettings settings) {
+    /**
+     * Begins to connect, with a stream on each of several connections.
+     *
+     * @param pageMemory for the pages of scans that are on their way; the clients of all storages share it
+     */
+    public RemoteStorage(String peer, ExchangeRoutes routes, ExchangeSettings settings, ByteBudget pageMemory) {
         this.peer = peer;
         this.ports = routes.connections().getFirst().ports();
         this.settings = settings;
         stub = StorageServiceGrpc.newStub(routes.connections().getFirst().channel());
         links = new ExchangeLinks(peer, routes, settings);
+        pages = new IncomingPages(pageMemory, ports.scheduler());
     }
 
     @Override
@@ -116,12 +129,7 @@ public final class RemoteStorage implements Storage {
             case Requests.Scan it
             when leftNanos(it.deadlineNanos()) <= 0 ->
                 refused(Refusal.Reason.EXPIRED, "the deadline of the scan had passed before the call");
-            case Requests.Scan it ->
-                reading(
-                        it,
-                        StorageServiceStub::scan,
-                        StorageRequestCodec.encode(it),
-                        response -> StorageAnswerCodec.decode(response.getPage(), it.range(), it.mode()));
+            case Requests.Scan it -> it.answeredBy(scan(it));
             case Requests.Clocks it ->
                 reading(it, StorageServiceStub::getClocks, PullCodec.encode(it), PullCodec::decode);
             case Requests.Absorb it ->
@@ -178,6 +186,16 @@ public final class RemoteStorage implements Storage {
                         DescribeRequest.getDefaultInstance(),
                         StorageAnswerCodec::decode);
         };
+    }
+
+    private CompletionStage<Outcome<RowPage>> scan(Requests.Scan scan) {
+        StorageServiceStub traced = TraceHeaders.inCurrentSpan(stub);
+        UnaryReply.Decode<ScanResponse, RowPage> page =
+                response -> StorageAnswerCodec.decode(response.getPage(), scan.range(), scan.mode());
+        return pages.fetch(
+                () -> reply(true, page)
+                        .send(traced, timeoutNanos(scan), StorageServiceStub::scan, StorageRequestCodec.encode(scan)),
+                timeoutNanos(scan));
     }
 
     @Override

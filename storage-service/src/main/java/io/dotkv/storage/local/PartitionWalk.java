@@ -112,7 +112,7 @@ final class PartitionWalk implements PageSource {
     }
 
     private boolean isFull(int rowCount, long bytes) {
-        return rowCount >= request.limit() || bytes >= Scanner.PAGE_BYTES;
+        return rowCount >= request.limit() || bytes >= RowPage.FULL_BYTES;
     }
 
     private boolean list(RowFinder finder, Key first, DotSet base) throws DamagedRowException {

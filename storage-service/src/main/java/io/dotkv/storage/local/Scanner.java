@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Merges the rows of many partitions into one page in the order of the scan, from snapshots. A page ends at its number
- * of rows, and before the row by which it would have more than {@link #PAGE_BYTES}, unless that is its first.
+ * of rows, and before the row by which it would have more than {@link RowPage#FULL_BYTES}, unless that is its first.
  *
  * <p>Of each partition it knows a key before which there is no row: from the bookmark of the previous page, or from a
  * seek. When the turn of that key comes, it reads the row, and the following ones up to the partition's share of the
@@ -37,9 +37,6 @@ import org.jspecify.annotations.Nullable;
  * One cursor is open at a time. One thread at a time.
  */
 final class Scanner implements PageSource {
-    /** A page has no more bytes than this, but for its first row: two values of the usual largest size. */
-    static final int PAGE_BYTES = (2 << 20) + (64 << 10);
-
     private final Requests.Scan request;
     private final ScanBookmarks bookmarks;
     private final Map<PartitionId, Gap> bookmark;
@@ -94,7 +91,7 @@ final class Scanner implements PageSource {
                         PartitionStore.decode(stored.key, stored.encoded.array())
                                 .fill(source.clock));
                 bytes += row.sizeBytes();
-                if (bytes > PAGE_BYTES && !rows.isEmpty()) {
+                if (bytes > RowPage.FULL_BYTES && !rows.isEmpty()) {
                     break;
                 }
                 rows.add(row);
@@ -154,7 +151,8 @@ final class Scanner implements PageSource {
         /** Reads the row whose turn has come, whatever its size, and small ones behind it. */
         void readMore() {
             Key due = Objects.requireNonNull(unread);
-            long roomBytes = Math.max(PAGE_BYTES / versions.size(), Math.min(givenBytes, PAGE_BYTES - givenBytes));
+            long roomBytes = Math.max(
+                    RowPage.FULL_BYTES / versions.size(), Math.min(givenBytes, RowPage.FULL_BYTES - givenBytes));
             int roomRows =
                     Math.max(request.limit() / versions.size() + 1, Math.min(givenRows, request.limit() - givenRows));
             try (RowFinder finder = find(request.range().from(due))) {

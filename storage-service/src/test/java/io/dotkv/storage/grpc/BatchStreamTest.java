@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableSortedMap;
 import io.dotkv.kernel.Actor;
+import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.BatchCall;
 import io.dotkv.storage.api.BatchId;
@@ -67,7 +68,8 @@ class BatchStreamTest {
             "peer",
             new ExchangeRoutes(
                     List.of(new ExchangeRoutes.Route(both.channel, both.ports())), () -> new Partitioning(1), true),
-            SMALL);
+            SMALL,
+            new ByteBudget(0));
 
     @BeforeEach
     void connect() {

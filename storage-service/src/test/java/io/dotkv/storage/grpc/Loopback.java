@@ -1,5 +1,6 @@
 package io.dotkv.storage.grpc;
 
+import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.system.SystemClock;
 import io.dotkv.kernel.system.ThreadScheduler;
@@ -52,7 +53,8 @@ final class Loopback implements AutoCloseable {
         remote = new RemoteStorage(
                 "peer",
                 new ExchangeRoutes(List.of(route), () -> new Partitioning(1), true),
-                ExchangeSettings.defaults());
+                ExchangeSettings.defaults(),
+                new ByteBudget(0));
         Until.isTrue("the stream stands", remote::isReachable);
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.verbs.Verbs;
+import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Key;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Partitioning;
@@ -37,7 +38,8 @@ class SeveralStreamsTest {
                             .toList(),
                     () -> PARTITIONS,
                     false),
-            even.settings);
+            even.settings,
+            new ByteBudget(0));
 
     @BeforeEach
     void connect() {

@@ -223,6 +223,11 @@ public record MemoryPlan(long limit, long heap, long blockCache, long memtables,
         return network / 2;
     }
 
+    /** Of the network: the pages of scans that other storages are sending. Their buffers take up to twice as much. */
+    public long incomingPageBytes() {
+        return network / 8;
+    }
+
     /** Of the heap: one compressed request, when it is unpacked. It is then in memory three times. */
     public long unpackedRequestBytes() {
         return heap / 5;

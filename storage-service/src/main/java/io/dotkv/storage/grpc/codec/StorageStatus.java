@@ -114,8 +114,7 @@ public final class StorageStatus {
     }
 
     public static String describe(Status status) {
-        return status.getDescription() == null
-                ? status.getCode().name()
-                : status.getCode() + ": " + status.getDescription();
+        Object detail = status.getDescription() != null ? status.getDescription() : status.getCause();
+        return detail == null ? status.getCode().name() : status.getCode() + ": " + detail;
     }
 }
