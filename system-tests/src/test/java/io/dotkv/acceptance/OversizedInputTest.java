@@ -7,7 +7,9 @@ import com.google.protobuf.ByteString;
 import io.dotkv.commands.Reply;
 import io.dotkv.launcher.RespClient;
 import io.dotkv.proto.replication.v1.GetRequest;
+import io.dotkv.proto.replication.v1.PutManyRequest;
 import io.dotkv.proto.replication.v1.PutRequest;
+import io.dotkv.proto.replication.v1.PutResult;
 import io.grpc.StatusRuntimeException;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
@@ -115,8 +117,8 @@ final class OversizedInputTest {
             identity, 31, INVALID_ARGUMENT: .*value
             identity, 33, RESOURCE_EXHAUSTED: .*at most 33554432
             identity, 70, RESOURCE_EXHAUSTED: .*at most 33554432
-            gzip,     36, INVALID_ARGUMENT: .*value|RESOURCE_EXHAUSTED: .*nothing was done
-            gzip,     60, INVALID_ARGUMENT: .*when it is unpacked|RESOURCE_EXHAUSTED: .*nothing was done
+            gzip,     60, INVALID_ARGUMENT: .*value|RESOURCE_EXHAUSTED: .*nothing was done
+            gzip,     70, INVALID_ARGUMENT: .*size 67108864|RESOURCE_EXHAUSTED: .*nothing was done
             """)
     void aLargeMessageOfGrpcIsRefused(String compression, int mib, String refusal) throws Exception {
         PutRequest put = PutRequest.newBuilder()
@@ -130,15 +132,38 @@ final class OversizedInputTest {
         together(client);
     }
 
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            identity, 15, limit of 1048576
+            identity, 31, field value has more than
+            gzip,     60, field value has more than
+            """)
+    void aLongTextOfWideCharactersIsRefused(String compression, int mib, String refusal) {
+        PutRequest put = PutRequest.newBuilder()
+                .setKey("k")
+                .setValue("x".repeat(mib * MIB) + "€")
+                .build();
+
+        assertThatThrownBy(() -> node.replication().withCompression(compression).put(put))
+                .hasMessageContainingAll("INVALID_ARGUMENT", refusal);
+    }
+
     @Test
-    void aCompressedMessageWithinTheLimitsIsTaken() {
+    void aCompressedMessageOfAlmostTheLargestSizeIsTaken() {
         String value = "x".repeat(MIB);
-        node.replication()
-                .withCompression("gzip")
-                .put(PutRequest.newBuilder().setKey("fits").setValue(value).build());
+        PutManyRequest.Builder puts = PutManyRequest.newBuilder();
+        for (int at = 0; at < 62; at++) {
+            puts.addPutsBuilder().setKey("fits" + at).setValue(value);
+        }
 
         assertThat(node.replication()
-                        .get(GetRequest.newBuilder().setKey("fits").build())
+                        .withCompression("gzip")
+                        .putMany(puts.build())
+                        .getResultsList())
+                .hasSize(62)
+                .allMatch(PutResult::hasPut);
+        assertThat(node.replication()
+                        .get(GetRequest.newBuilder().setKey("fits61").build())
                         .getValues(0)
                         .getValue())
                 .isEqualTo(value);

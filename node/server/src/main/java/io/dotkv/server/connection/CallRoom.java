@@ -1,6 +1,7 @@
 package io.dotkv.server.connection;
 
 import io.dotkv.kernel.MemoryAccount;
+import io.dotkv.server.limits.MemoryPlan;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -18,9 +19,6 @@ public final class CallRoom {
     public static final int FREE_BYTES = 63 << 10;
 
     private static final Logger LOG = LoggerFactory.getLogger(CallRoom.class);
-
-    /** A message is in memory as bytes, as a parsed message, and as an operation or a result. */
-    private static final int COPIES = 3;
 
     private static final int STALL_SECONDS = 5;
 
@@ -43,14 +41,14 @@ public final class CallRoom {
     }
 
     public boolean tryReserve(long messageBytes) {
-        boolean hasRoom = reservation.tryGrowTo(COPIES * messageBytes);
+        boolean hasRoom = reservation.tryGrowTo(MemoryPlan.COPIES_OF_MESSAGE * messageBytes);
         releaseIfOver();
         return hasRoom;
     }
 
     /** Runs a task on the loop of the connection when the room is reserved, unless the call has ended by then. */
     public void reserve(long messageBytes, Runnable then) {
-        CompletableFuture<Void> granted = reservation.growTo(COPIES * messageBytes);
+        CompletableFuture<Void> granted = reservation.growTo(MemoryPlan.COPIES_OF_MESSAGE * messageBytes);
         awaited = granted;
         releaseIfOver();
         var _ = granted.thenRunAsync(

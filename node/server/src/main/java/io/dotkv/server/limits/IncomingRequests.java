@@ -6,7 +6,6 @@ import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
-import java.io.IOException;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,17 +22,14 @@ public final class IncomingRequests extends ServerStreamTracer.Factory {
     private static final Context.Key<Incoming> OF_CALL = Context.key("dotkv-incoming");
     private static final int SMALL_BYTES = 63 << 10;
 
-    /** An unpacked request is in memory as bytes, as a parsed message, and as an operation. */
-    private static final int COPIES = 3;
-
     private final ByteBudget bytes;
     private final MemoryAccount requests;
-    private final long maxUnpackedBytes;
+    private final long maxTextBytes;
 
     public IncomingRequests(MemoryPlan memory, MemoryAccount requests) {
         this.bytes = new ByteBudget(memory.incomingBytes());
         this.requests = requests;
-        this.maxUnpackedBytes = memory.unpackedRequestBytes();
+        this.maxTextBytes = memory.textBytes();
     }
 
     @Override
@@ -71,14 +67,18 @@ public final class IncomingRequests extends ServerStreamTracer.Factory {
     /**
      * Reserves the memory for so many unpacked bytes of the present call's request, until {@link #handled} or the end
      * of the call. Without room, it throws the refusal of {@link NoRoom#forRequest}.
-     *
-     * @throws IOException if no request may be so large
      */
-    static void unpacked(long totalBytes) throws IOException {
+    static void unpacked(long totalBytes) {
         Incoming incoming = OF_CALL.get();
         if (incoming != null && totalBytes > SMALL_BYTES) {
             incoming.reserveUnpacked(totalBytes);
         }
+    }
+
+    /** The longest text that a field of the present call's request may have. */
+    static long maxTextBytes() {
+        Incoming incoming = OF_CALL.get();
+        return incoming == null ? Long.MAX_VALUE : incoming.node().maxTextBytes;
     }
 
     /** The handler of a stream has taken the last message of the present call. */
@@ -96,6 +96,10 @@ public final class IncomingRequests extends ServerStreamTracer.Factory {
         private volatile boolean isClosed;
         private volatile @Nullable Runnable refusal;
         private LongConsumer listener = _ -> {};
+
+        IncomingRequests node() {
+            return IncomingRequests.this;
+        }
 
         @Override
         public Context filterContext(Context context) {
@@ -116,14 +120,12 @@ public final class IncomingRequests extends ServerStreamTracer.Factory {
         }
 
         /** Under load, the requests that have waited fill the account. So unpacked ones may fill as much again. */
-        void reserveUnpacked(long totalBytes) throws IOException {
-            if (totalBytes > maxUnpackedBytes) {
-                throw new IOException("it has more than " + maxUnpackedBytes + " bytes when it is unpacked");
-            } else if (requests.heldBytes() - unpacked.bytes() > 2 * requests.maxBytes()) {
+        void reserveUnpacked(long totalBytes) {
+            if (requests.heldBytes() - unpacked.bytes() > 2 * requests.maxBytes()) {
                 unpacked.release();
                 throw NoRoom.forRequest();
             }
-            unpacked.resize(COPIES * totalBytes);
+            unpacked.resize(MemoryPlan.COPIES_OF_MESSAGE * totalBytes);
             // Another thread can end the call meanwhile.
             if (isClosed) {
                 unpacked.release();

@@ -17,6 +17,9 @@ import java.util.Optional;
  * @param network buffers of messages that come in or have not gone out; the start script sets an eighth
  */
 public record MemoryPlan(long limit, long heap, long blockCache, long memtables, long network) {
+    /** A message of gRPC or HTTP is in memory as bytes, as a parsed message, and as an operation or a result. */
+    public static final int COPIES_OF_MESSAGE = 3;
+
     /** What a node takes that nobody says anything else, unless the machine or the container has less. */
     static final long DEFAULT_LIMIT = 1L << 30;
 
@@ -228,9 +231,9 @@ public record MemoryPlan(long limit, long heap, long blockCache, long memtables,
         return network / 8;
     }
 
-    /** Of the heap: one compressed request, when it is unpacked. It is then in memory three times. */
-    public long unpackedRequestBytes() {
-        return heap / 5;
+    /** Of the heap: one text in a request. Converting it can take six times as much. Any value fits twice. */
+    public long textBytes() {
+        return heap / 12;
     }
 
     /** Of the network: answers to single calls that have not gone out. */
