@@ -44,7 +44,7 @@ final class ParsedRequests implements ServerInterceptor {
 
     @Override
     public <Q, R> Listener<Q> interceptCall(ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-        RefusableCall<Q, R> refusable = new RefusableCall<>(call, unsent.new Share());
+        RefusableCall<Q, R> refusable = new RefusableCall<>(call, unsent);
         if (call.getMethodDescriptor().getType().clientSendsOneMessage()) {
             IncomingRequests.onNoRoom(() -> refusable.refuse(NoRoom.forRequest()));
         }
@@ -131,12 +131,14 @@ final class ParsedRequests implements ServerInterceptor {
 
     /** The call as the handler sees it: cancelled once it was refused. */
     private static final class RefusableCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
+        private final ByteBudget ofAll;
         private final ByteBudget.Share unsent;
         private volatile boolean refused;
 
-        RefusableCall(ServerCall<Q, R> call, ByteBudget.Share unsent) {
+        RefusableCall(ServerCall<Q, R> call, ByteBudget ofAll) {
             super(call);
-            this.unsent = unsent;
+            this.ofAll = ofAll;
+            this.unsent = ofAll.new Share();
         }
 
         /** The call is over: its answer has gone out, or never will. */
@@ -144,13 +146,21 @@ final class ParsedRequests implements ServerInterceptor {
             unsent.release();
         }
 
-        /** Whether the answer to a single call has room until it has gone out; refuses the call if not. */
+        /**
+         * Whether the answer to a single call has room until it has gone out; refuses the call if not. A write cannot
+         * run again, so its answer may exceed the limit by as much again.
+         */
         private boolean hasRoomFor(R message) {
-            if (getMethodDescriptor().getType().serverSendsOneMessage() && !unsent.grow(sizeOf(message))) {
-                refuse(NoRoom.forAnswerOf(getMethodDescriptor().getFullMethodName()));
-                return false;
+            if (!getMethodDescriptor().getType().serverSendsOneMessage() || unsent.grow(sizeOf(message))) {
+                return true;
             }
-            return true;
+            String method = getMethodDescriptor().getFullMethodName();
+            if (NoRoom.isWriteWithResults(method) && ofAll.heldBytes() + sizeOf(message) <= 2 * ofAll.maxBytes()) {
+                unsent.add(sizeOf(message));
+                return true;
+            }
+            refuse(NoRoom.forAnswerOf(method));
+            return false;
         }
 
         /** The bytes of a message that the transport can write as it is. */

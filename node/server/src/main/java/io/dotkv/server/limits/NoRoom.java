@@ -2,9 +2,11 @@ package io.dotkv.server.limits;
 
 import com.google.protobuf.Any;
 import com.google.rpc.Code;
+import io.dotkv.proto.collection.v1.CollectionServiceGrpc;
 import io.dotkv.proto.replication.v1.Outcome;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import io.dotkv.proto.replication.v1.WriteOutcome;
+import io.dotkv.proto.strict.v1.StrictServiceGrpc;
 import io.dotkv.wire.ErrorStatus;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
@@ -13,17 +15,24 @@ import java.util.Set;
 /** What a client is told when the network memory has no room for its request, or for the answer. */
 public final class NoRoom {
     private static final long RETRY_MILLIS = 200;
-    private static final Set<String> WRITE_BATCHES = Set.of(
+    private static final Set<String> WRITES_WITH_RESULTS = Set.of(
             ReplicationServiceGrpc.getPutManyMethod().getFullMethodName(),
-            ReplicationServiceGrpc.getDeleteManyMethod().getFullMethodName());
+            ReplicationServiceGrpc.getDeleteManyMethod().getFullMethodName(),
+            CollectionServiceGrpc.getPopMethod().getFullMethodName(),
+            StrictServiceGrpc.getBatchMethod().getFullMethodName());
 
     private NoRoom() {}
 
+    /** Whether an rpc writes, and can have a large answer. */
+    public static boolean isWriteWithResults(String method) {
+        return WRITES_WITH_RESULTS.contains(method);
+    }
+
     /** What the client of this rpc gets instead. RESOURCE_EXHAUSTED would claim that no write was applied. */
     public static StatusRuntimeException forAnswerOf(String method) {
-        if (WRITE_BATCHES.contains(method)) {
+        if (isWriteWithResults(method)) {
             return StatusProto.toStatusRuntimeException(
-                    status("The batch was executed, but its results were dropped: too many response bytes are "
+                    status("The request was executed, but its results were dropped: too many response bytes are "
                                     + "queued on this node. Retry later with the same request ids.")
                             .setCode(Code.ABORTED_VALUE)
                             .addDetails(Any.pack(WriteOutcome.newBuilder()
