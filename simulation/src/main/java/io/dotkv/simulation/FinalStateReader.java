@@ -51,7 +51,7 @@ final class FinalStateReader {
             node.trouble().ifPresent(unready::add);
             node.view().filter(view -> node.departure().isEmpty()).ifPresent(view -> {
                 views.put(node.id(), view);
-                for (PartitionClock clock : node.clocks(Set.of()).orElse(List.of())) {
+                for (PartitionClock clock : node.clocks().orElse(List.of())) {
                     replicas.add(state(node, clock, Bytes.EMPTY, new TreeMap<>()));
                     if (withDigests && clock.voting()) {
                         digests.add(digest(node, clock, new ArrayList<>()));

@@ -32,6 +32,7 @@ final class SingleFaults {
     private final World world;
     private final RandomSource random;
     private final OrderClients clients;
+    private boolean hasStruck;
 
     SingleFaults(World world, OrderClients clients) {
         this.clients = clients;
@@ -82,8 +83,12 @@ final class SingleFaults {
 
     private void strike() {
         if (!world.nodes().stream().allMatch(SimulatedNode::isWhole)) {
+            if (!hasStruck) {
+                world.defect("the nodes are not whole before the first fault, so the run would have none");
+            }
             return;
         }
+        hasStruck = true;
         SimulatedNode any = world.anyNode(random);
         SimulatedNode node = any.replication()
                 .home()

@@ -29,6 +29,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +41,10 @@ public final class SimulatedNode {
     private static final long DRAIN_NANOS = 5_000_000_000L;
     /** In which a node that is a member no more has met another, which has told it so. */
     private static final long REFUSED_WITHIN_NANOS = 10 * SimulationContext.SECOND;
+
+    private static final Set<PartitionId> ALL_PARTITIONS = IntStream.range(0, PartitionId.MAX_PARTITIONS)
+            .mapToObj(PartitionId::new)
+            .collect(Collectors.toSet());
 
     private final NodeId id;
     private final Host host;
@@ -132,8 +138,7 @@ public final class SimulatedNode {
     public boolean isWhole() {
         return life != null
                 && life.hasActor()
-                && clocks(Set.of())
-                        .filter(all -> all.stream().allMatch(PartitionClock::voting))
+                && clocks().filter(all -> all.stream().allMatch(PartitionClock::voting))
                         .isPresent();
     }
 
@@ -144,7 +149,12 @@ public final class SimulatedNode {
                 : clocks(Set.of(partition)).flatMap(one -> one.stream().findFirst());
     }
 
-    /** The clocks of these replicas, or of all if none is named. Empty unless the storage tells them at once. */
+    /** The clocks of all replicas. A call that names no partition would wait for the batches that they hold. */
+    public Optional<List<PartitionClock>> clocks() {
+        return clocks(ALL_PARTITIONS);
+    }
+
+    /** The clocks of these replicas. Empty unless the storage tells them at once. */
     public Optional<List<PartitionClock>> clocks(Set<PartitionId> partitions) {
         var answer = storage().call(new Requests.Clocks(partitions)).toCompletableFuture();
         return answer.getNow(Outcome.unknown("it takes long")) instanceof Outcome.Done<List<PartitionClock>>(var clocks)

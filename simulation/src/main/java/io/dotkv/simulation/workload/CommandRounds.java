@@ -172,7 +172,7 @@ final class CommandRounds {
 
     private CompletableFuture<?> findRows(SimulatedNode node, List<String> left) {
         long deadlineNanos = node.clock().monotonicNanos() + 10_000 * ClientPorts.MILLI;
-        return all(node.clocks(Set.of()).orElse(List.of()).stream()
+        return all(node.clocks().orElse(List.of()).stream()
                 .map(clock -> node.storage()
                         .call(new Requests.Scan(
                                 0, Bytes.EMPTY, ElementRows.PREFIX, 10_000, Set.of(clock.partition()), deadlineNanos))
