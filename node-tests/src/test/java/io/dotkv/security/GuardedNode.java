@@ -8,6 +8,7 @@ import io.dotkv.client.call.Endpoint;
 import io.dotkv.client.internal.ChannelSecurity;
 import io.dotkv.client.internal.Channels;
 import io.dotkv.kernel.ByteBudget;
+import io.dotkv.kernel.MemoryAccount;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.system.SystemClock;
 import io.dotkv.kernel.system.ThreadScheduler;
@@ -109,8 +110,11 @@ final class GuardedNode implements AutoCloseable {
                         security.service(),
                         new Members(),
                         new ReplicationGrpcService(
-                                new Pipelines(rpcs, new ByteBudget(1 << 20), () -> Runnable::run), () -> "id"),
-                        new StrictGrpcService(new Pipelines(rpcs, new ByteBudget(1 << 20), () -> Runnable::run)),
+                                new Pipelines(
+                                        rpcs, new MemoryAccount(1 << 20), new ByteBudget(1 << 20), () -> Runnable::run),
+                                () -> "id"),
+                        new StrictGrpcService(new Pipelines(
+                                rpcs, new MemoryAccount(1 << 20), new ByteBudget(1 << 20), () -> Runnable::run)),
                         new LockGrpcService(rpcs),
                         new FeedGrpcService(rpcs),
                         new BackupGrpcService(rpcs))

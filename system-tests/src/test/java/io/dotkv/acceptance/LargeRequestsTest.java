@@ -10,11 +10,15 @@ import io.dotkv.commands.Reply;
 import io.dotkv.kernel.testkit.Soak;
 import io.dotkv.launcher.RespClient;
 import io.dotkv.proto.collection.v1.CollectionServiceGrpc;
+import io.dotkv.proto.replication.v1.PipelineRequest;
+import io.dotkv.proto.replication.v1.PipelineResponse;
+import io.dotkv.proto.replication.v1.PutRequest;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import io.dotkv.proto.strict.v1.StrictServiceGrpc;
 import io.dotkv.proto.transfer.v1.TransferServiceGrpc;
 import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
+import io.grpc.StatusException;
 import io.grpc.stub.ClientCalls;
 import java.io.IOException;
 import java.net.URI;
@@ -174,6 +178,8 @@ final class LargeRequestsTest {
                     HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
                 run(LargeForm.parse("PUT and GET"), "HTTP", node, own -> putAndGet(http, node, own));
             }
+        } else if (way == Way.BESIDE_A_STALLED_REPLICA) {
+            run(LargeForm.parse("Pipeline OWN"), way.name(), node, own -> putInPipeline(node, own));
         }
     }
 
@@ -257,6 +263,18 @@ final class LargeRequestsTest {
         assertThat(answer.toByteString().toString(StandardCharsets.ISO_8859_1).contains("OVERLOADED"))
                 .as("a part was refused")
                 .isFalse();
+    }
+
+    private static void putInPipeline(RunningNode node, String own) throws InterruptedException, StatusException {
+        var pipeline = ReplicationServiceGrpc.newBlockingV2Stub(node.channel())
+                .withDeadlineAfter(5, TimeUnit.MINUTES)
+                .pipeline();
+        pipeline.write(PipelineRequest.newBuilder()
+                .setPut(PutRequest.newBuilder().setKey(own).setValue(LargeForm.BIG))
+                .build());
+        pipeline.halfClose();
+        PipelineResponse answer = pipeline.read();
+        assertThat(answer.hasPut()).as(answer::toString).isTrue();
     }
 
     private static void putAndGet(HttpClient http, RunningNode node, String own)

@@ -7,9 +7,11 @@ import com.google.protobuf.ByteString;
 import io.dotkv.commands.Reply;
 import io.dotkv.launcher.RespClient;
 import io.dotkv.proto.replication.v1.GetRequest;
+import io.dotkv.proto.replication.v1.PipelineRequest;
 import io.dotkv.proto.replication.v1.PutManyRequest;
 import io.dotkv.proto.replication.v1.PutRequest;
 import io.dotkv.proto.replication.v1.PutResult;
+import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import io.grpc.StatusRuntimeException;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
@@ -21,6 +23,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -146,6 +149,23 @@ final class OversizedInputTest {
 
         assertThatThrownBy(() -> node.replication().withCompression(compression).put(put))
                 .hasMessageContainingAll("INVALID_ARGUMENT", refusal);
+    }
+
+    @Test
+    void aLargeMessageOfAPipelineIsRefusedByItsAnnouncedSize() throws Exception {
+        PutRequest.Builder put =
+                PutRequest.newBuilder().setKey("k").setRawValue(ByteString.copyFrom(new byte[40 * MIB]));
+        together(() -> {
+            var pipeline = ReplicationServiceGrpc.newBlockingV2Stub(node.channel())
+                    .withDeadlineAfter(1, TimeUnit.MINUTES)
+                    .pipeline();
+            pipeline.write(PipelineRequest.newBuilder()
+                    .setGet(GetRequest.newBuilder().setKey("k"))
+                    .build());
+            assertThat(pipeline.read().hasGet()).isTrue();
+            pipeline.write(PipelineRequest.newBuilder().setPut(put).build());
+            assertThatThrownBy(pipeline::read).hasMessageFindingMatch("RESOURCE_EXHAUSTED: .*at most 33554432");
+        });
     }
 
     @Test

@@ -8,6 +8,8 @@ package io.dotkv.kernel;
  * @param replies replies and intermediate results, from before they are made until they have left the memory
  */
 public record ClientMemory(MemoryAccount requests, MemoryAccount replies) {
+    /** A message of gRPC or HTTP up to this size needs no reservation. It fits into the first window of its stream. */
+    public static final int FREE_MESSAGE_BYTES = 63 << 10;
 
     public ClientMemory(long requestBytes, long replyBytes) {
         this(new MemoryAccount(requestBytes), new MemoryAccount(replyBytes));

@@ -1,6 +1,7 @@
 package io.dotkv.launcher.node;
 
 import io.dotkv.kernel.ByteBudget;
+import io.dotkv.kernel.ClientMemory;
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.replication.api.ClientApi;
@@ -37,7 +38,8 @@ import java.util.function.Supplier;
  *
  * @param self this node, as its cluster layer has shown it
  */
-record ClientServices(NodeSettings settings, Ports ports, NodeMetrics metrics, Supplier<NodeIdentity> self) {
+record ClientServices(
+        NodeSettings settings, Ports ports, NodeMetrics metrics, ClientMemory memory, Supplier<NodeIdentity> self) {
     /** @param api is that of every protocol */
     record Offered(ClientApi api, TransferGrpcService transfer, List<LayerService> services) {}
 
@@ -52,7 +54,7 @@ record ClientServices(NodeSettings settings, Ports ports, NodeMetrics metrics, S
         metrics.observeUnsentStreams(streams::heldBytes);
         Rpcs rpcs =
                 new Rpcs(api, NodeSecurity::caller, clock, rpcSettings(diagnostics.live()), streams, measured::failed);
-        Pipelines pipelines = new Pipelines(rpcs, answers, ports.loops()::current);
+        Pipelines pipelines = new Pipelines(rpcs, memory.requests(), answers, ports.loops()::current);
         UnreadStreams unread = new UnreadStreams(ports.scheduler());
         RequestIds requestIds = new RequestIds(ports.random());
         LayoutHeader layout = new LayoutHeader(local::layoutVersion);

@@ -18,6 +18,7 @@ import io.dotkv.gossip.grpc.GrpcGossipTransport;
 import io.dotkv.gossip.grpc.RemoteGossip;
 import io.dotkv.gossip.local.LocalGossip;
 import io.dotkv.gossip.system.FileGenerationStore;
+import io.dotkv.kernel.ClientMemory;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.PartitionRules;
@@ -77,6 +78,7 @@ final class Layers {
     private final NodeSettings settings;
     private final Ports ports;
     private final NodeMetrics metrics;
+    private final ClientMemory clientMemory;
     private final NodeAssembly assembly;
     private final ExchangeSettings exchange;
     private final LayerChannels channels;
@@ -102,6 +104,8 @@ final class Layers {
         this.settings = settings;
         this.ports = ports;
         this.metrics = metrics;
+        this.clientMemory = new ClientMemory(
+                settings.memory().clientRequestBytes(), settings.memory().clientReplyBytes());
         this.assembly = new NodeAssembly(new NodeAssembly.ProcessPorts(
                 ports.clock(), ports.scheduler(), ports.watches(), ports.planner(), ports::random, fatal));
         ExchangeSettings defaults = ExchangeSettings.defaults();
@@ -255,6 +259,10 @@ final class Layers {
                                         .allMatch(name -> view.member(new NodeId(name))
                                                 .filter(member -> member.health() == Health.ALIVE)
                                                 .isPresent()));
+    }
+
+    ClientMemory clientMemory() {
+        return clientMemory;
     }
 
     List<LayerService> services() {
@@ -413,7 +421,7 @@ final class Layers {
                 local::limitScans,
                 local::limitScrub);
         ClientServices.Offered offered =
-                new ClientServices(settings, ports, metrics, this::self).of(local, diagnostics);
+                new ClientServices(settings, ports, metrics, clientMemory, this::self).of(local, diagnostics);
         clientApi = offered.api();
         transferService = offered.transfer();
         services.addAll(offered.services());

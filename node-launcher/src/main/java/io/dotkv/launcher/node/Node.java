@@ -94,7 +94,10 @@ final class Node {
             layers.build();
             this.server = new NodeServer(
                     new ServerSettings(
-                            settings.listen().socketAddress(), settings.wireCompression(), settings.memory()),
+                            settings.listen().socketAddress(),
+                            settings.wireCompression(),
+                            settings.memory(),
+                            layers.clientMemory()),
                     ports.loops(),
                     security,
                     layers.services(),

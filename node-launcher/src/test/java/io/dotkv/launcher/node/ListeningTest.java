@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.dotkv.client.call.Endpoint;
 import io.dotkv.client.internal.Channels;
+import io.dotkv.kernel.ClientMemory;
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.net.HostPort;
 import io.dotkv.security.NodeSecurity;
@@ -59,7 +60,11 @@ class ListeningTest {
         NodeSecurity security =
                 NodeSecurity.open(new SecurityOptions().settings("n1", HostPort.parse("127.0.0.1:0")), data, 1 << 20);
         NodeServer server = new NodeServer(
-                new ServerSettings(own.socketAddress(), WireCompression.NONE, new MemoryPlan(0, 0, 0, 0, 64L << 20)),
+                new ServerSettings(
+                        own.socketAddress(),
+                        WireCompression.NONE,
+                        new MemoryPlan(0, 0, 0, 0, 64L << 20),
+                        new ClientMemory(0, 0)),
                 loops,
                 security,
                 List.of(),

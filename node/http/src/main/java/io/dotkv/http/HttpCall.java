@@ -7,6 +7,7 @@ import io.dotkv.http.codec.RequestTarget;
 import io.dotkv.http.route.ApiRequest;
 import io.dotkv.http.route.ApiRoute;
 import io.dotkv.kernel.ByteBudget;
+import io.dotkv.kernel.ClientMemory;
 import io.dotkv.server.GuardedMethods;
 import io.dotkv.server.connection.CallRoom;
 import io.dotkv.server.connection.OpenConnection;
@@ -111,7 +112,7 @@ final class HttpCall<Q extends Message, R extends Message> extends ServerCall<Q,
     }
 
     private void admitBody(long length) {
-        if (length <= CallRoom.FREE_BYTES
+        if (length <= ClientMemory.FREE_MESSAGE_BYTES
                 || events != null
                 || !exchange.connection().isTrusted()) {
             exchange.acceptBody();

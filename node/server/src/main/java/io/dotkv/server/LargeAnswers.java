@@ -4,6 +4,7 @@ import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.rpc.ErrorInfo;
+import io.dotkv.kernel.ClientMemory;
 import io.dotkv.kernel.MemoryAccount;
 import io.dotkv.proto.replication.v1.GetManyResponse;
 import io.dotkv.server.connection.CallRoom;
@@ -170,10 +171,10 @@ final class LargeAnswers implements ServerInterceptor {
                         && mayGuess()) {
                     lackedBytes = Math.max(bytes, guesses * GUESSED_BYTES);
                     return;
-                } else if (bytes > CallRoom.FREE_BYTES && !room.tryReserve(bytes)) {
+                } else if (bytes > ClientMemory.FREE_MESSAGE_BYTES && !room.tryReserve(bytes)) {
                     lackedBytes = bytes;
                     return;
-                } else if (bytes > CallRoom.FREE_BYTES || !isFirst) {
+                } else if (bytes > ClientMemory.FREE_MESSAGE_BYTES || !isFirst) {
                     room.awaitClient(bytes);
                 }
                 super.sendMessage(answer);

@@ -77,6 +77,7 @@ public final class NodeServer {
     private final EventLoops loops;
     private final ClientMemory ofClients;
     private final Map<AsciiString, Inflow> inflows;
+    private final ByteBudget wideWindows;
     private final long maxCallBytes;
     private final Clock clock = new SystemClock();
     private final ProcessPauses pauses = new ProcessPauses(clock.elapsedNanos());
@@ -95,7 +96,8 @@ public final class NodeServer {
         MemoryPlan memory = settings.memory();
         this.loops = loops;
         this.gate = newGate(guard, memory, loops.workers());
-        this.ofClients = new ClientMemory(memory.clientRequestBytes(), memory.clientReplyBytes());
+        this.ofClients = settings.ofClients();
+        this.wideWindows = new ByteBudget(memory.streamWindowBytes());
         this.inflows = inflowsOf(services);
         this.maxCallBytes = Math.min(MAX_MESSAGE_BYTES, memory.incomingBytes());
         ByteBudget unsent = new ByteBudget(memory.unsentAnswerBytes());
@@ -153,14 +155,15 @@ public final class NodeServer {
     private static Inflow inflowOf(MethodDescriptor<?, ?> method) {
         boolean isSingle = method.getType().clientSendsOneMessage();
         if (CallChain.isForClients(method.getServiceName())) {
-            // A watch would keep its reservation for as long as it lasts.
+            // As a single call, a watch would keep its reservation for as long as it lasts.
             return isSingle && method.getType().serverSendsOneMessage() ? Inflow.CLIENT_CALL : Inflow.CLIENT_STREAM;
         }
         return isSingle ? Inflow.PEER_CALL : Inflow.PEER_STREAM;
     }
 
     private void controlFlow(Http2ConnectionHandler http2) {
-        http2.decoder().frameListener(new StreamWindows(http2, inflows, ofClients.requests(), maxCallBytes));
+        http2.decoder()
+                .frameListener(new StreamWindows(http2, inflows, ofClients.requests(), wideWindows, maxCallBytes));
     }
 
     @SuppressWarnings("deprecation") // BloomRPC and older grpcurl know only v1alpha.

@@ -1,5 +1,6 @@
 package io.dotkv.server;
 
+import io.dotkv.kernel.ClientMemory;
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.server.limits.MemoryPlan;
 import io.dotkv.tls.NodeCertificates;
@@ -20,7 +21,8 @@ class OpenGuard implements Guard {
         return new ServerSettings(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 compression,
-                new MemoryPlan(0, 0, 0, 0, 64L << 20));
+                new MemoryPlan(0, 0, 0, 0, 64L << 20),
+                new ClientMemory(0, 0));
     }
 
     /** A server on a free port that nothing guards or observes. */

@@ -4,6 +4,8 @@ import com.google.protobuf.MessageLite;
 import com.google.rpc.Code;
 import com.google.rpc.Status;
 import io.dotkv.kernel.ByteBudget;
+import io.dotkv.kernel.ClientMemory;
+import io.dotkv.kernel.MemoryAccount;
 import io.dotkv.kernel.trace.TraceContext;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.RequestContext;
@@ -36,12 +38,16 @@ import org.jspecify.annotations.Nullable;
  * <p>When its session ends, it takes no more operations, and answers those under way first. So its status holds for
  * exactly the operations without an answer.
  */
-final class PipelineSession<Q, R extends MessageLite> implements StreamObserver<Q> {
+final class PipelineSession<Q extends MessageLite, R extends MessageLite> implements StreamObserver<Q> {
+
+    /** A running operation is in memory as itself, and as a row or a message for other replicas. */
+    private static final int COPIES = 2;
 
     private final PipelineProtocol<Q, R> protocol;
     private final Rpcs rpcs;
     private final RequestContext context;
     private final ServerCallStreamObserver<R> out;
+    private final MemoryAccount requests;
     private final ByteBudget room;
     private final Queue<R> answers = new ConcurrentLinkedQueue<>();
     private final Set<Slot> running = ConcurrentHashMap.newKeySet();
@@ -59,6 +65,7 @@ final class PipelineSession<Q, R extends MessageLite> implements StreamObserver<
         this.protocol = protocol;
         this.rpcs = shared.rpcs();
         this.context = context;
+        this.requests = shared.requests();
         this.room = shared.room();
         this.writer = new SerialTask(shared.loop().get(), this::write);
         this.out = (ServerCallStreamObserver<R>) out;
@@ -87,6 +94,7 @@ final class PipelineSession<Q, R extends MessageLite> implements StreamObserver<
         Slot slot = new Slot(envelope.id());
         PipelineProtocol.Part<?, R> part = protocol.decode(request, deadlineNanos);
         if (part != null) {
+            slot.keep(request.getSerializedSize());
             slot.serve(part, traceOf(envelope));
         } else {
             slot.failed(Status.newBuilder()
@@ -185,7 +193,7 @@ final class PipelineSession<Q, R extends MessageLite> implements StreamObserver<
     private void abandon() {
         over = true;
         cancel(session);
-        running.forEach(slot -> cancel(slot.operation));
+        running.forEach(Slot::cancel);
         writer.wake();
     }
 
@@ -201,9 +209,30 @@ final class PipelineSession<Q, R extends MessageLite> implements StreamObserver<
         private final long id;
         private final int number = arrived++;
         private volatile @Nullable Future<?> operation;
+        private volatile MemoryAccount.@Nullable Reservation kept;
 
         Slot(long id) {
             this.id = id;
+        }
+
+        void keep(long requestBytes) {
+            if (requestBytes > ClientMemory.FREE_MESSAGE_BYTES) {
+                MemoryAccount.Reservation reservation = requests.new Reservation();
+                reservation.resize(COPIES * requestBytes);
+                kept = reservation;
+            }
+        }
+
+        private void release() {
+            MemoryAccount.Reservation reservation = kept;
+            if (reservation != null) {
+                reservation.release();
+            }
+        }
+
+        private void cancel() {
+            PipelineSession.cancel(operation);
+            release();
         }
 
         /** The first use of an identity hash is a call into the Java machine. */
@@ -225,7 +254,7 @@ final class PipelineSession<Q, R extends MessageLite> implements StreamObserver<
                     answer -> done(part.response().apply(answer)),
                     this::failed);
             if (over) {
-                cancel(operation);
+                cancel();
             }
         }
 
@@ -242,6 +271,7 @@ final class PipelineSession<Q, R extends MessageLite> implements StreamObserver<
             if (status.getCode() == Code.UNAUTHENTICATED_VALUE) {
                 // The session is about to end for the same reason.
                 running.remove(this);
+                release();
                 stop(status);
                 leaveUnanswered();
                 return;
@@ -254,6 +284,7 @@ final class PipelineSession<Q, R extends MessageLite> implements StreamObserver<
         /** Queues an answer that has room. */
         private void answer(R response) {
             running.remove(this);
+            release();
             answers.add(response);
             writer.wake();
         }

@@ -1,6 +1,7 @@
 package io.dotkv.replication.grpc;
 
 import io.dotkv.kernel.ByteBudget;
+import io.dotkv.kernel.MemoryAccount;
 import io.dotkv.kernel.simulated.SimulatedTime;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc.ReplicationServiceBlockingStub;
@@ -41,7 +42,8 @@ public final class Served implements AutoCloseable {
         Supplier<String> requestIds = () -> "made-" + ids.incrementAndGet();
         try {
             server = InProcessServerBuilder.forName(name)
-                    .addService(new ReplicationGrpcService(new Pipelines(rpcs, room, () -> Runnable::run), requestIds))
+                    .addService(new ReplicationGrpcService(
+                            new Pipelines(rpcs, new MemoryAccount(1 << 20), room, () -> Runnable::run), requestIds))
                     .build()
                     .start();
         } catch (IOException e) {

@@ -15,9 +15,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class CallRoom {
 
-    /** A message up to this size needs no reservation. It fits into the first window of an HTTP/2 stream. */
-    public static final int FREE_BYTES = 63 << 10;
-
     private static final Logger LOG = LoggerFactory.getLogger(CallRoom.class);
 
     private static final int STALL_SECONDS = 5;

@@ -1,5 +1,7 @@
 package io.dotkv.server.connection;
 
+import io.dotkv.kernel.ByteBudget;
+import io.dotkv.kernel.ClientMemory;
 import io.dotkv.kernel.MemoryAccount;
 import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
@@ -22,15 +24,13 @@ import java.util.Map;
  * Lets the large requests of one gRPC connection wait by flow control. A stream begins with a small window, which
  * brings the length of its message. The window of a client's single call opens when that much memory is reserved. Other
  * calls of the connection go on meanwhile. A message that could never fit is refused by its length.
+ * {@link StreamedMessages} does the same for each message of a client's stream.
  *
  * <p>Threading: the loop of the connection.
  */
 public final class StreamWindows extends Http2FrameListenerDecorator {
     public static final int FIRST_BYTES = 64 << 10;
     public static final int WIDE_BYTES = 4 << 20;
-
-    /** A client can have many streams, each of which may leave its window unread. */
-    private static final int CLIENT_STREAM_BYTES = 1 << 20;
 
     private static final int CONNECTION_BYTES = 8 << 20;
     private static final int PREFIX_BYTES = 5;
@@ -44,9 +44,13 @@ public final class StreamWindows extends Http2FrameListenerDecorator {
     private final Http2ConnectionHandler transport;
     private final Map<AsciiString, Inflow> byPath;
     private final MemoryAccount requests;
+    private final ByteBudget wideWindows;
     private final long maxCallBytes;
 
-    /** A single call has its {@link Inflow} there until its first data, and then {@link Admitted} or nothing. */
+    /**
+     * A single call has its {@link Inflow} there until its first data, and then {@link Admitted} or nothing. The stream
+     * of a client has its {@link StreamedMessages}.
+     */
     private final Http2Connection.PropertyKey key;
 
     /** Who sends what in an rpc. Calls between nodes never wait, because the requests of clients wait for them. */
@@ -59,16 +63,21 @@ public final class StreamWindows extends Http2FrameListenerDecorator {
 
     private record Admitted(CallRoom room, long messageBytes) {}
 
-    /** @param maxCallBytes the longest message of a client's single call */
+    /**
+     * @param wideWindows for the busy streams of all clients
+     * @param maxCallBytes the longest message of a client
+     */
     public StreamWindows(
             Http2ConnectionHandler transport,
             Map<AsciiString, Inflow> byPath,
             MemoryAccount requests,
+            ByteBudget wideWindows,
             long maxCallBytes) {
         super(transport.decoder().frameListener());
         this.transport = transport;
         this.byPath = byPath;
         this.requests = requests;
+        this.wideWindows = wideWindows;
         this.maxCallBytes = maxCallBytes;
         this.key = transport.connection().newKey();
         transport.connection().addListener(new Http2ConnectionAdapter() {
@@ -76,6 +85,8 @@ public final class StreamWindows extends Http2FrameListenerDecorator {
             public void onStreamClosed(Http2Stream stream) {
                 if (stream.getProperty(key) instanceof Admitted(CallRoom room, long _)) {
                     room.release();
+                } else if (stream.getProperty(key) instanceof StreamedMessages messages) {
+                    messages.release();
                 }
             }
         });
@@ -113,12 +124,21 @@ public final class StreamWindows extends Http2FrameListenerDecorator {
             throws Http2Exception {
         Inflow inflow = headers.path() == null ? null : byPath.get(AsciiString.of(headers.path()));
         Http2Stream stream = transport.connection().stream(id);
-        if (inflow == Inflow.CLIENT_STREAM || inflow == Inflow.PEER_STREAM) {
-            resize(transport, context, id, inflow == Inflow.PEER_STREAM ? WIDE_BYTES : CLIENT_STREAM_BYTES);
+        if (inflow == Inflow.PEER_STREAM) {
+            resize(transport, context, id, WIDE_BYTES);
         } else if (inflow != null && stream.getProperty(key) == null) {
-            stream.setProperty(key, inflow);
+            stream.setProperty(key, inflow == Inflow.CLIENT_STREAM ? messagesOf(context, id) : inflow);
         }
         super.onHeadersRead(context, id, headers, dependency, weight, exclusive, padding, isLast);
+    }
+
+    private StreamedMessages messagesOf(ChannelHandlerContext context, int id) {
+        return new StreamedMessages(
+                context.pipeline().get(OpenConnection.class),
+                requests,
+                wideWindows,
+                bytes -> resize(transport, context, id, bytes),
+                context::flush);
     }
 
     @Override
@@ -131,12 +151,21 @@ public final class StreamWindows extends Http2FrameListenerDecorator {
             if (messageBytes > UNCOPIED_BYTES) {
                 return readCopy(context, id, data, padding, isLast);
             }
+        } else if (state instanceof StreamedMessages messages) {
+            messages.read(data);
+            if (messages.arrivingBytes() > maxCallBytes) {
+                throw refuse(context, stream, messages.arrivingBytes());
+            }
+            messages.control();
+            if (messages.arrivingBytes() > UNCOPIED_BYTES) {
+                return readCopy(context, id, data, padding, isLast);
+            }
         } else if (state instanceof Inflow inflow && !isLast) {
             stream.removeProperty(key);
             long length = data.readableBytes() < PREFIX_BYTES ? 0 : data.getUnsignedInt(data.readerIndex() + 1);
             if (inflow == Inflow.CLIENT_CALL && length > maxCallBytes) {
-                throw refuse(context, id, length);
-            } else if (length > CallRoom.FREE_BYTES) {
+                throw refuse(context, stream, length);
+            } else if (length > ClientMemory.FREE_MESSAGE_BYTES) {
                 admit(context, stream, inflow, length);
             }
         }
@@ -154,14 +183,15 @@ public final class StreamWindows extends Http2FrameListenerDecorator {
     }
 
     /** Answers a call before its request has arrived. The returned error ends the stream, as in RFC 9113, 8.1. */
-    private Http2Exception refuse(ChannelHandlerContext context, int id, long length) {
+    private Http2Exception refuse(ChannelHandlerContext context, Http2Stream stream, long length) {
+        int id = stream.id();
         String message = "The request has " + length + " bytes, and this node takes at most " + maxCallBytes
-                + " in one call. Nothing was done. Send less at once.";
-        Http2Headers trailers = new DefaultHttp2Headers()
-                .status("200")
-                .add("content-type", "application/grpc")
-                .addInt("grpc-status", Status.Code.RESOURCE_EXHAUSTED.value())
-                .add("grpc-message", message);
+                + " in one message. Nothing of it was done. Send less at once.";
+        Http2Headers trailers = new DefaultHttp2Headers();
+        if (!stream.isHeadersSent()) {
+            trailers.status("200").add("content-type", "application/grpc");
+        }
+        trailers.addInt("grpc-status", Status.Code.RESOURCE_EXHAUSTED.value()).add("grpc-message", message);
         var _ = transport.encoder().writeHeaders(context, id, trailers, 0, true, context.newPromise());
         return Http2Exception.streamError(id, Http2Error.NO_ERROR, "%s", message);
     }

@@ -1,6 +1,6 @@
 package io.dotkv.server.http;
 
-import io.dotkv.server.connection.CallRoom;
+import io.dotkv.kernel.ClientMemory;
 import io.dotkv.server.connection.OpenConnection;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
@@ -106,7 +106,7 @@ public final class HttpExchange {
 
     /** Asks for the body, if the client waits for that. */
     public void acceptBody() {
-        if (HttpUtil.getContentLength(request, 0L) > CallRoom.FREE_BYTES
+        if (HttpUtil.getContentLength(request, 0L) > ClientMemory.FREE_MESSAGE_BYTES
                 || HttpUtil.isTransferEncodingChunked(request)) {
             output.receive(true);
         }

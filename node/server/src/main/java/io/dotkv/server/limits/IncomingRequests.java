@@ -1,6 +1,7 @@
 package io.dotkv.server.limits;
 
 import io.dotkv.kernel.ByteBudget;
+import io.dotkv.kernel.ClientMemory;
 import io.dotkv.kernel.MemoryAccount;
 import io.grpc.Context;
 import io.grpc.Metadata;
@@ -12,15 +13,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Limits the bytes of partially received requests, which the transport keeps outside of the heap. Large requests
  * usually wait for their room, but each has sent its first window by then, and some do not announce their length.
- * Beyond this limit a single call is refused before anything is done. Streams are not: they bring one message after the
- * other.
+ * Beyond this limit a single call is refused before anything is done. Streams are not, because each of their messages
+ * waits for its room.
  *
  * <p>Also limits what compressed requests take on the heap. Their size is known only when they have arrived, so they
  * cannot wait for it. Any thread.
  */
 public final class IncomingRequests extends ServerStreamTracer.Factory {
     private static final Context.Key<Incoming> OF_CALL = Context.key("dotkv-incoming");
-    private static final int SMALL_BYTES = 63 << 10;
 
     private final ByteBudget bytes;
     private final MemoryAccount requests;
@@ -70,7 +70,7 @@ public final class IncomingRequests extends ServerStreamTracer.Factory {
      */
     static void unpacked(long totalBytes) {
         Incoming incoming = OF_CALL.get();
-        if (incoming != null && totalBytes > SMALL_BYTES) {
+        if (incoming != null && totalBytes > ClientMemory.FREE_MESSAGE_BYTES) {
             incoming.reserveUnpacked(totalBytes);
         }
     }
@@ -113,7 +113,7 @@ public final class IncomingRequests extends ServerStreamTracer.Factory {
             long all = bytes.heldBytes();
             listener.accept(more);
             Runnable refuse = refusal;
-            if (refuse != null && all > bytes.maxBytes() && own > SMALL_BYTES && own < all) {
+            if (refuse != null && all > bytes.maxBytes() && own > ClientMemory.FREE_MESSAGE_BYTES && own < all) {
                 refusal = null;
                 refuse.run();
             }

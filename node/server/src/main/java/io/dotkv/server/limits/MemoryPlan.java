@@ -231,6 +231,11 @@ public record MemoryPlan(long limit, long heap, long blockCache, long memtables,
         return network / 8;
     }
 
+    /** Of the network: the wide windows of busy streams of clients, which fill them without a reservation. */
+    public long streamWindowBytes() {
+        return network / 16;
+    }
+
     /** Of the heap: one text in a request. Converting it can take six times as much. Any value fits twice. */
     public long textBytes() {
         return heap / 12;

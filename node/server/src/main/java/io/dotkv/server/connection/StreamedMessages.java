@@ -1,0 +1,131 @@
+package io.dotkv.server.connection;
+
+import io.dotkv.kernel.ByteBudget;
+import io.dotkv.kernel.ClientMemory;
+import io.dotkv.kernel.MemoryAccount;
+import io.netty.buffer.ByteBuf;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Follows the messages that a client sends on one gRPC stream, and lets each large one wait for its memory. The window
+ * is closed while a message waits, and then opens for just that message. The reservation ends when the message has
+ * arrived. A handler that keeps the message counts it from then on.
+ *
+ * <p>A client can always send a window without a reservation. So only a few busy streams of a node get a wide one.
+ *
+ * <p>Threading: the loop of the connection.
+ */
+final class StreamedMessages {
+    private static final int PREFIX_BYTES = 5;
+    private static final int BUSY_WINDOW_BYTES = 1 << 20;
+
+    private final OpenConnection connection;
+    private final MemoryAccount requests;
+    private final ByteBudget.Share wideWindow;
+    private final IntConsumer resizeWindow;
+    private final Runnable flush;
+    private int windowBytes = StreamWindows.FIRST_BYTES;
+    private long receivedBytes;
+    private int prefixBytes;
+    private long messageBytes;
+    private long missingBytes;
+    private long messages;
+    private @Nullable CallRoom room;
+    private boolean isGranted;
+
+    /** @param wideWindows is shared by the streams of all clients */
+    StreamedMessages(
+            OpenConnection connection,
+            MemoryAccount requests,
+            ByteBudget wideWindows,
+            IntConsumer resizeWindow,
+            Runnable flush) {
+        this.connection = connection;
+        this.requests = requests;
+        this.wideWindow = wideWindows.new Share();
+        this.resizeWindow = resizeWindow;
+        this.flush = flush;
+    }
+
+    /** The length of the message that is arriving; 0 between two. */
+    long arrivingBytes() {
+        return missingBytes > 0 ? messageBytes : 0;
+    }
+
+    /** Notes the data of a frame, and leaves it unread. */
+    void read(ByteBuf data) {
+        receivedBytes += data.readableBytes();
+        for (int at = data.readerIndex(); at < data.writerIndex(); ) {
+            if (prefixBytes < PREFIX_BYTES) {
+                // The first byte is a flag, and the others are the length.
+                messageBytes = prefixBytes++ == 0 ? 0 : messageBytes << Byte.SIZE | data.getUnsignedByte(at);
+                missingBytes = prefixBytes == PREFIX_BYTES ? messageBytes : 0;
+                at++;
+            } else {
+                int bytes = (int) Math.min(missingBytes, data.writerIndex() - at);
+                missingBytes -= bytes;
+                at += bytes;
+            }
+            if (prefixBytes == PREFIX_BYTES && missingBytes == 0) {
+                endMessage();
+            }
+        }
+        if (room != null) {
+            room.received(false);
+        }
+    }
+
+    private void endMessage() {
+        prefixBytes = 0;
+        messages++;
+        if (isGranted) {
+            releaseRoom();
+        }
+    }
+
+    /** Begins the wait of a large message, and gives the stream the window that it may have now. */
+    void control() {
+        if (room == null && arrivingBytes() > ClientMemory.FREE_MESSAGE_BYTES && connection.isTrusted()) {
+            CallRoom awaited = new CallRoom(connection, requests);
+            long message = messages;
+            room = awaited;
+            awaited.reserve(messageBytes, () -> granted(awaited, message));
+        }
+        if (receivedBytes > StreamWindows.FIRST_BYTES && wideWindow.heldBytes() == 0 && connection.isTrusted()) {
+            var _ = wideWindow.grow(BUSY_WINDOW_BYTES);
+        }
+        long usual = Math.max(StreamWindows.FIRST_BYTES, wideWindow.heldBytes());
+        int wanted = Math.toIntExact(isGranted ? usual + missingBytes : room == null ? usual : 0);
+        if (wanted != windowBytes) {
+            windowBytes = wanted;
+            resizeWindow.accept(wanted);
+        }
+    }
+
+    /** A message that has fitted into the open window is there already. Then it is the next one that has waited. */
+    private void granted(CallRoom awaited, long message) {
+        if (message == messages) {
+            isGranted = true;
+            awaited.awaitClient(0);
+        } else {
+            releaseRoom();
+        }
+        control();
+        flush.run();
+    }
+
+    private void releaseRoom() {
+        if (room != null) {
+            room.release();
+        }
+        room = null;
+        isGranted = false;
+    }
+
+    /** The stream is closed. */
+    void release() {
+        releaseRoom();
+        wideWindow.release();
+    }
+}
