@@ -169,6 +169,28 @@ final class OversizedInputTest {
     }
 
     @Test
+    void aCompressedPipelineAnswersEachOperationAlthoughTheyFillTheMemory() throws Exception {
+        var pipeline = ReplicationServiceGrpc.newBlockingV2Stub(node.channel())
+                .withCompression("gzip")
+                .withDeadlineAfter(2, TimeUnit.MINUTES)
+                .pipeline();
+        PutRequest.Builder put = PutRequest.newBuilder().setValue("x".repeat(MIB));
+        for (int id = 0; id < 60; id++) {
+            pipeline.write(PipelineRequest.newBuilder()
+                    .setId(id)
+                    .setPut(put.setKey("piped" + id))
+                    .build());
+        }
+        pipeline.halfClose();
+
+        int answers = 0;
+        while (pipeline.read() != null) {
+            answers++;
+        }
+        assertThat(answers).isEqualTo(60);
+    }
+
+    @Test
     void aCompressedMessageOfAlmostTheLargestSizeIsTaken() {
         String value = "x".repeat(MIB);
         PutManyRequest.Builder puts = PutManyRequest.newBuilder();
@@ -177,6 +199,7 @@ final class OversizedInputTest {
         }
 
         assertThat(node.replication()
+                        .withDeadlineAfter(2, TimeUnit.MINUTES)
                         .withCompression("gzip")
                         .putMany(puts.build())
                         .getResultsList())

@@ -119,9 +119,13 @@ public final class IncomingRequests extends ServerStreamTracer.Factory {
             }
         }
 
-        /** Under load, the requests that have waited fill the account. So unpacked ones may fill as much again. */
+        /**
+         * Under load, the requests that have waited fill the account. So unpacked ones may fill as much again. A refusal
+         * would end a whole stream, so there it hits only a message that is far larger than any value.
+         */
         void reserveUnpacked(long totalBytes) {
-            if (requests.heldBytes() - unpacked.bytes() > 2 * requests.maxBytes()) {
+            boolean mayRefuse = refusal != null || totalBytes > maxTextBytes;
+            if (mayRefuse && requests.heldBytes() - unpacked.bytes() > 2 * requests.maxBytes()) {
                 unpacked.release();
                 throw NoRoom.forRequest();
             }
