@@ -12,6 +12,7 @@ import io.dotkv.simulation.history.FinalState;
 import io.dotkv.simulation.history.FinalState.ReplicaDigests;
 import io.dotkv.simulation.history.FinalState.ReplicaState;
 import io.dotkv.simulation.machine.SimulatedNode;
+import io.dotkv.storage.api.BatchCall;
 import io.dotkv.storage.api.Digests;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PartitionClock;
@@ -32,6 +33,9 @@ final class FinalStateReader {
     private static final int ALL_ROWS = 1_000_000;
     private static final long PATIENCE_NANOS = 10 * World.SECOND;
 
+    /** Even a cluster without clients commits some batches, but holds none for so long. */
+    private static final long HELD_NANOS = 5 * World.SECOND;
+
     private FinalStateReader() {}
 
     /**
@@ -45,6 +49,7 @@ final class FinalStateReader {
         List<CompletableFuture<ReplicaState>> replicas = new ArrayList<>();
         List<CompletableFuture<Optional<ReplicaDigests>>> digests = new ArrayList<>();
         Map<NodeId, ReplicationStatus.Care> scrubs = new TreeMap<>();
+        List<CompletableFuture<List<String>>> held = new ArrayList<>();
         List<String> unready = new ArrayList<>();
         world.operator().ifPresent(operator -> unready.addAll(operator.open()));
         for (SimulatedNode node : world.nodes()) {
@@ -57,14 +62,16 @@ final class FinalStateReader {
                         digests.add(digest(node, clock, new ArrayList<>()));
                     }
                 }
+                held.add(oldBatches(node));
                 scrubs.put(node.id(), node.replication().status().care());
             });
         }
-        List<CompletableFuture<?>> all = ImmutableList.copyOf(Iterables.concat(replicas, digests));
+        List<CompletableFuture<?>> all = ImmutableList.copyOf(Iterables.concat(replicas, digests, held));
         for (long waited = 0; waited < PATIENCE_NANOS && !all.stream().allMatch(CompletableFuture::isDone); ) {
             pass.accept(World.SECOND / 10);
             waited += World.SECOND / 10;
         }
+        held.forEach(batches -> unready.addAll(batches.getNow(List.of("a storage does not list its batches"))));
         return new FinalState(
                 views,
                 done(replicas).toList(),
@@ -75,6 +82,18 @@ final class FinalStateReader {
 
     private static <T> Stream<T> done(List<CompletableFuture<T>> answers) {
         return answers.stream().filter(CompletableFuture::isDone).map(CompletableFuture::join);
+    }
+
+    private static CompletableFuture<List<String>> oldBatches(SimulatedNode node) {
+        return node.storage()
+                .call(new BatchCall.ListHeld(deadlineNanos(node)))
+                .toCompletableFuture()
+                .thenApply(outcome -> outcome instanceof Outcome.Done<List<BatchCall.HeldHeader>>(var batches)
+                        ? batches.stream()
+                                .filter(batch -> batch.ageNanos() > HELD_NANOS)
+                                .map(batch -> node.id() + " still holds " + batch)
+                                .toList()
+                        : List.of(node.id() + " does not list its batches: " + outcome.trouble()));
     }
 
     /** Adds the pages behind a key to the rows before it. */

@@ -86,10 +86,12 @@ final class SingleFaults {
             if (!hasStruck) {
                 world.defect("the nodes are not whole before the first fault, so the run would have none");
             }
+            world.trace().event("", "a fault is left out, because a node is not whole");
             return;
         }
         hasStruck = true;
-        SimulatedNode any = world.anyNode(random);
+        List<SimulatedNode> near = random.nextInt(8) > 0 ? clients.nodes() : world.nodes();
+        SimulatedNode any = near.get(random.nextInt(near.size()));
         SimulatedNode node = any.replication()
                 .home()
                 .current(Consistency.DEFAULT)

@@ -66,6 +66,9 @@ final class WorldDriver {
         if (!world.isViolated()) {
             world.rested(rest);
         }
+        if (!world.isViolated() && !(haveSettled(world.nodes()) && acceptorsAreInOrder(rest))) {
+            world.defect("the cluster does not come to rest: a node does not serve, or an acceptor is not replaced");
+        }
         return rest;
     }
 

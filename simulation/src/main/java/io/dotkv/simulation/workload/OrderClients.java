@@ -54,6 +54,11 @@ public final class OrderClients implements CheckedClients {
         return PERIOD_NANOS - nowNanos % PERIOD_NANOS;
     }
 
+    /** The nodes that have these clients, which are those of one region. */
+    public List<SimulatedNode> nodes() {
+        return ports.place().called();
+    }
+
     /** Until the next fault, only the clients of these nodes may get errors. */
     public void expectErrorsAt(List<SimulatedNode> nodes) {
         struck.add(nodes);
