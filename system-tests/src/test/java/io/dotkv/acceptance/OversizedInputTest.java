@@ -164,7 +164,7 @@ final class OversizedInputTest {
                     .build());
             assertThat(pipeline.read().hasGet()).isTrue();
             pipeline.write(PipelineRequest.newBuilder().setPut(put).build());
-            assertThatThrownBy(pipeline::read).hasMessageFindingMatch("RESOURCE_EXHAUSTED: .*at most 33554432");
+            assertThatThrownBy(pipeline::read).hasMessageFindingMatch("ABORTED: .*at most 33554432");
         });
     }
 

@@ -83,14 +83,16 @@ final class ParsedRequests implements ServerInterceptor {
                 super.onMessage((Q) security.bounded(
                         call.getMethodDescriptor(), (InputStream) bytes, NodeServer.MAX_MESSAGE_BYTES));
             } catch (StatusRuntimeException e) {
-                if (e.getTrailers() != null && e.getStatus().getCode() == Status.Code.RESOURCE_EXHAUSTED) {
+                Status.Code code = e.getStatus().getCode();
+                if (e.getTrailers() != null
+                        && (code == Status.Code.RESOURCE_EXHAUSTED || code == Status.Code.ABORTED)) {
                     // The node has no room to unpack the message now.
                     call.refuse(e);
                     return;
                 }
                 // A compressed message that is too large when it is unpacked ends the parse without a cause.
                 if (!(e.getCause() instanceof InvalidProtocolBufferException)
-                        && e.getStatus().getCode() != Status.Code.RESOURCE_EXHAUSTED) {
+                        && code != Status.Code.RESOURCE_EXHAUSTED) {
                     throw e;
                 }
                 call.refuse(Status.INVALID_ARGUMENT

@@ -154,7 +154,7 @@ public final class StreamWindows extends Http2FrameListenerDecorator {
         } else if (state instanceof StreamedMessages messages) {
             messages.read(data);
             if (messages.arrivingBytes() > maxCallBytes) {
-                throw refuse(context, stream, messages.arrivingBytes());
+                throw refuse(context, stream, messages.arrivingBytes(), messages.hasBegun());
             }
             messages.control();
             if (messages.arrivingBytes() > UNCOPIED_BYTES) {
@@ -164,7 +164,7 @@ public final class StreamWindows extends Http2FrameListenerDecorator {
             stream.removeProperty(key);
             long length = data.readableBytes() < PREFIX_BYTES ? 0 : data.getUnsignedInt(data.readerIndex() + 1);
             if (inflow == Inflow.CLIENT_CALL && length > maxCallBytes) {
-                throw refuse(context, stream, length);
+                throw refuse(context, stream, length, false);
             } else if (length > ClientMemory.FREE_MESSAGE_BYTES) {
                 admit(context, stream, inflow, length);
             }
@@ -183,15 +183,17 @@ public final class StreamWindows extends Http2FrameListenerDecorator {
     }
 
     /** Answers a call before its request has arrived. The returned error ends the stream, as in RFC 9113, 8.1. */
-    private Http2Exception refuse(ChannelHandlerContext context, Http2Stream stream, long length) {
+    private Http2Exception refuse(ChannelHandlerContext context, Http2Stream stream, long length, boolean hasBegun) {
         int id = stream.id();
         String message = "The request has " + length + " bytes, and this node takes at most " + maxCallBytes
-                + " in one message. Nothing of it was done. Send less at once.";
+                + " in one message. Nothing of it was done. Send less at once."
+                + (hasBegun ? " Earlier operations without an answer have an unknown outcome." : "");
+        Status.Code code = hasBegun ? Status.Code.ABORTED : Status.Code.RESOURCE_EXHAUSTED;
         Http2Headers trailers = new DefaultHttp2Headers();
         if (!stream.isHeadersSent()) {
             trailers.status("200").add("content-type", "application/grpc");
         }
-        trailers.addInt("grpc-status", Status.Code.RESOURCE_EXHAUSTED.value()).add("grpc-message", message);
+        trailers.addInt("grpc-status", code.value()).add("grpc-message", message);
         var _ = transport.encoder().writeHeaders(context, id, trailers, 0, true, context.newPromise());
         return Http2Exception.streamError(id, Http2Error.NO_ERROR, "%s", message);
     }

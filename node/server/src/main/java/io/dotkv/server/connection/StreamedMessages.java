@@ -4,6 +4,7 @@ import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.ClientMemory;
 import io.dotkv.kernel.MemoryAccount;
 import io.netty.buffer.ByteBuf;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -13,12 +14,16 @@ import org.jspecify.annotations.Nullable;
  * arrived. A handler that keeps the message counts it from then on.
  *
  * <p>A client can always send a window without a reservation. So only a few busy streams of a node get a wide one.
+ * A compressed message can be large although it is short. It closes the window while others have to wait.
  *
  * <p>Threading: the loop of the connection.
  */
 final class StreamedMessages {
     private static final int PREFIX_BYTES = 5;
     private static final int BUSY_WINDOW_BYTES = 1 << 20;
+
+    /** A stream that has not sent a whole wide window within this time gives it back. */
+    private static final int BUSY_SECONDS = 10;
 
     private final OpenConnection connection;
     private final MemoryAccount requests;
@@ -33,6 +38,7 @@ final class StreamedMessages {
     private long messages;
     private @Nullable CallRoom room;
     private boolean isGranted;
+    private boolean hasCompressed;
 
     /** @param wideWindows is shared by the streams of all clients */
     StreamedMessages(
@@ -48,6 +54,11 @@ final class StreamedMessages {
         this.flush = flush;
     }
 
+    /** Whether a whole message has arrived. */
+    boolean hasBegun() {
+        return messages > 0;
+    }
+
     /** The length of the message that is arriving; 0 between two. */
     long arrivingBytes() {
         return missingBytes > 0 ? messageBytes : 0;
@@ -59,6 +70,7 @@ final class StreamedMessages {
         for (int at = data.readerIndex(); at < data.writerIndex(); ) {
             if (prefixBytes < PREFIX_BYTES) {
                 // The first byte is a flag, and the others are the length.
+                hasCompressed |= prefixBytes == 0 && data.getByte(at) != 0;
                 messageBytes = prefixBytes++ == 0 ? 0 : messageBytes << Byte.SIZE | data.getUnsignedByte(at);
                 missingBytes = prefixBytes == PREFIX_BYTES ? messageBytes : 0;
                 at++;
@@ -86,21 +98,43 @@ final class StreamedMessages {
 
     /** Begins the wait of a large message, and gives the stream the window that it may have now. */
     void control() {
-        if (room == null && arrivingBytes() > ClientMemory.FREE_MESSAGE_BYTES && connection.isTrusted()) {
-            CallRoom awaited = new CallRoom(connection, requests);
-            long message = messages;
-            room = awaited;
-            awaited.reserve(messageBytes, () -> granted(awaited, message));
+        if (room == null && connection.isTrusted()) {
+            boolean isLarge = arrivingBytes() > ClientMemory.FREE_MESSAGE_BYTES;
+            if (isLarge || (hasCompressed && requests.isFull())) {
+                CallRoom awaited = new CallRoom(connection, requests);
+                long message = isLarge ? messages : -1;
+                room = awaited;
+                awaited.reserve(isLarge ? messageBytes : 1, () -> granted(awaited, message));
+            }
         }
-        if (receivedBytes > StreamWindows.FIRST_BYTES && wideWindow.heldBytes() == 0 && connection.isTrusted()) {
-            var _ = wideWindow.grow(BUSY_WINDOW_BYTES);
+        hasCompressed = false;
+        if (receivedBytes > StreamWindows.FIRST_BYTES
+                && wideWindow.heldBytes() == 0
+                && connection.isTrusted()
+                && wideWindow.grow(BUSY_WINDOW_BYTES)) {
+            keepWideWhileBusy();
         }
         long usual = Math.max(StreamWindows.FIRST_BYTES, wideWindow.heldBytes());
-        int wanted = Math.toIntExact(isGranted ? usual + missingBytes : room == null ? usual : 0);
+        // Netty refills a window only when half of it is used, and a handler that is behind uses nothing.
+        int wanted = Math.toIntExact(isGranted ? usual + Math.max(usual, missingBytes) : room == null ? usual : 0);
         if (wanted != windowBytes) {
             windowBytes = wanted;
             resizeWindow.accept(wanted);
         }
+    }
+
+    private void keepWideWhileBusy() {
+        receivedBytes = 0;
+        Runnable look = () -> {
+            if (wideWindow.heldBytes() > 0 && receivedBytes >= BUSY_WINDOW_BYTES) {
+                keepWideWhileBusy();
+            } else if (wideWindow.heldBytes() > 0) {
+                receivedBytes = 0;
+                wideWindow.release();
+                control();
+            }
+        };
+        var _ = connection.loop().schedule(look, BUSY_SECONDS, TimeUnit.SECONDS);
     }
 
     /** A message that has fitted into the open window is there already. Then it is the next one that has waited. */

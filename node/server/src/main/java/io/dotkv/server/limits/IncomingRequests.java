@@ -66,7 +66,7 @@ public final class IncomingRequests extends ServerStreamTracer.Factory {
 
     /**
      * Reserves the memory for so many unpacked bytes of the present call's request, until {@link #handled} or the end
-     * of the call. Without room, it throws the refusal of {@link NoRoom#forRequest}.
+     * of the call. Without room, it throws a refusal of {@link NoRoom}.
      */
     static void unpacked(long totalBytes) {
         Incoming incoming = OF_CALL.get();
@@ -120,14 +120,14 @@ public final class IncomingRequests extends ServerStreamTracer.Factory {
         }
 
         /**
-         * Under load, the requests that have waited fill the account. So unpacked ones may fill as much again. A refusal
-         * would end a whole stream, so there it hits only a message that is far larger than any value.
+         * Under load, the requests that have waited fill the account. So unpacked ones may fill as much again. A
+         * refusal would end a whole stream, so there it hits only a message that is far larger than any value.
          */
         void reserveUnpacked(long totalBytes) {
             boolean mayRefuse = refusal != null || totalBytes > maxTextBytes;
             if (mayRefuse && requests.heldBytes() - unpacked.bytes() > 2 * requests.maxBytes()) {
                 unpacked.release();
-                throw NoRoom.forRequest();
+                throw refusal != null ? NoRoom.forRequest() : NoRoom.forStream();
             }
             unpacked.resize(MemoryPlan.COPIES_OF_MESSAGE * totalBytes);
             // Another thread can end the call meanwhile.

@@ -31,14 +31,8 @@ public final class NoRoom {
     /** What the client of this rpc gets instead. RESOURCE_EXHAUSTED would claim that no write was applied. */
     public static StatusRuntimeException forAnswerOf(String method) {
         if (isWriteWithResults(method)) {
-            return StatusProto.toStatusRuntimeException(
-                    status("The request was executed, but its results were dropped: too many response bytes are "
-                                    + "queued on this node. Retry later with the same request ids.")
-                            .setCode(Code.ABORTED_VALUE)
-                            .addDetails(Any.pack(WriteOutcome.newBuilder()
-                                    .setOutcome(Outcome.UNKNOWN)
-                                    .build()))
-                            .build());
+            return unknown("The request was executed, but its results were dropped: too many response bytes are "
+                    + "queued on this node. Retry later with the same request ids.");
         }
         return overloaded("The call was not answered: too many response bytes are queued on this node for "
                 + "slow clients. Retry later, with fewer concurrent calls.");
@@ -48,6 +42,20 @@ public final class NoRoom {
     public static StatusRuntimeException forRequest() {
         return overloaded("The call was refused and nothing was done: this node receives too many request bytes at "
                 + "once. Retry later, with fewer concurrent calls, or use a pipeline.");
+    }
+
+    /** What ends a stream whose next message finds no room. */
+    static StatusRuntimeException forStream() {
+        return unknown("The stream was ended: this node has no room to unpack its next message. Operations without an "
+                + "answer have an unknown outcome.");
+    }
+
+    private static StatusRuntimeException unknown(String sentence) {
+        return StatusProto.toStatusRuntimeException(status(sentence)
+                .setCode(Code.ABORTED_VALUE)
+                .addDetails(Any.pack(
+                        WriteOutcome.newBuilder().setOutcome(Outcome.UNKNOWN).build()))
+                .build());
     }
 
     private static StatusRuntimeException overloaded(String sentence) {

@@ -8,6 +8,7 @@ import io.dotkv.kernel.MemoryAccount;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -78,6 +79,37 @@ final class StreamedMessagesTest {
     }
 
     @Test
+    void aStreamThatIsNoLongerBusyGivesItsWideWindowBack() {
+        wideWindows.release(1 << 20);
+        channel.freezeTime();
+        receive(message(70_000, 70_000));
+        receive(message(2 << 20, 2 << 20));
+        pass(10);
+        assertThat(window).isEqualTo(1 << 20);
+
+        pass(10);
+        assertThat(window).isEqualTo(FIRST_BYTES);
+        assertThat(wideWindows.heldBytes()).isZero();
+    }
+
+    @Test
+    void shortCompressedMessagesTakeTheirTurnWhileTheMemoryIsFull() {
+        receive(message(100, 100).setByte(0, 1));
+        assertThat(window).isZero();
+
+        makeRoom();
+        assertThat(window).isEqualTo(FIRST_BYTES);
+        receive(message(100, 100).setByte(0, 1));
+        assertThat(window).isEqualTo(FIRST_BYTES);
+        assertThat(requests.heldBytes()).isZero();
+    }
+
+    private void pass(int seconds) {
+        channel.advanceTimeBy(seconds, TimeUnit.SECONDS);
+        channel.runPendingTasks();
+    }
+
+    @Test
     void aStreamThatClosesGivesUpItsTurn() {
         receive(message(LARGE, 10));
         messages.release();
@@ -88,7 +120,7 @@ final class StreamedMessagesTest {
     }
 
     private static ByteBuf message(int length, int sentBytes) {
-        return Unpooled.buffer().writeByte(1).writeInt(length).writeZero(sentBytes);
+        return Unpooled.buffer().writeByte(0).writeInt(length).writeZero(sentBytes);
     }
 
     private void receive(ByteBuf data) {
