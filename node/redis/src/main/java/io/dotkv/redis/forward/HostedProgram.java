@@ -41,6 +41,14 @@ final class HostedProgram implements RemoteClient {
     /** The client's node has reserved nothing. So it runs a program with a larger reply itself. */
     private static final long MAX_REPLY_BYTES = 1 << 20;
 
+    /**
+     * What the programs of one stream share.
+     *
+     * @param node the name of the node of their clients
+     * @param replies counts their large replies that wait for their commits
+     */
+    record Origin(String node, Sender<FromHome> stream, ByteBudget replies, Scheduler scheduler) {}
+
     private final long id;
     private final String node;
     private final long slowMicros;
@@ -54,15 +62,13 @@ final class HostedProgram implements RemoteClient {
     private long windowBytes;
     private volatile boolean hasMonitorGap;
 
-    /** @param replies counts the large replies for this stream that wait for their commits */
-    HostedProgram(
-            long id, String node, long slowMicros, Sender<FromHome> stream, ByteBudget replies, Scheduler scheduler) {
-        this.reply = replies.new Share();
+    HostedProgram(long id, long slowMicros, Origin origin) {
         this.id = id;
-        this.node = node;
         this.slowMicros = slowMicros;
-        this.stream = stream;
-        this.scheduler = scheduler;
+        this.node = origin.node();
+        this.stream = origin.stream();
+        this.reply = origin.replies().new Share();
+        this.scheduler = origin.scheduler();
     }
 
     @Override

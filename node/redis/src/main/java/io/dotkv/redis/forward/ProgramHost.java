@@ -99,11 +99,10 @@ public final class ProgramHost {
     /** The programs of one stream. They keep running if the stream breaks. */
     private final class IncomingStream implements Receiver<ToHome> {
 
-        private final String node;
+        private final HostedProgram.Origin origin;
         private final Principal peer;
         private final Scheduler scheduler;
         private final Sender<FromHome> answers;
-        private final ByteBudget replies = new ByteBudget(ADMITTED_REPLY_BYTES);
 
         /** The running programs by their ids. It is used only on the scheduler. */
         private final LinkedHashMap<Long, HostedProgram> hostedPrograms = new LinkedHashMap<>();
@@ -118,7 +117,7 @@ public final class ProgramHost {
         private volatile boolean wasServing = isServing.getAsBoolean();
 
         IncomingStream(String node, Principal peer, Scheduler scheduler, Sender<FromHome> answers) {
-            this.node = node;
+            this.origin = new HostedProgram.Origin(node, answers, new ByteBudget(ADMITTED_REPLY_BYTES), scheduler);
             this.peer = peer;
             this.scheduler = scheduler;
             this.answers = answers;
@@ -156,7 +155,7 @@ public final class ProgramHost {
         private void begin(ToHome.Run run) {
             ForwardedProgram forwarded = run.program();
             HostedProgram hostedProgram =
-                    new HostedProgram(run.id(), node, forwarded.client().slowMicros(), answers, replies, scheduler);
+                    new HostedProgram(run.id(), forwarded.client().slowMicros(), origin);
             if (databases.clock().elapsedNanos() - run.latestNanos() > 0) {
                 hostedProgram.end(NotBegun.LATE);
                 return;

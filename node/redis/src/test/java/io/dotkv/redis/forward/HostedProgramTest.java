@@ -47,6 +47,6 @@ class HostedProgramTest {
     }
 
     private HostedProgram program() {
-        return new HostedProgram(1, "b", -1, stream, replies, new SimulatedTime(1));
+        return new HostedProgram(1, -1, new HostedProgram.Origin("b", stream, replies, new SimulatedTime(1)));
     }
 }
