@@ -31,6 +31,7 @@ import io.dotkv.telemetry.metrics.NodeMetrics;
 import io.dotkv.telemetry.metrics.OperationMetrics;
 import io.dotkv.telemetry.trace.Diagnostics;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -41,7 +42,7 @@ import java.util.function.Supplier;
 record ClientServices(
         NodeSettings settings, Ports ports, NodeMetrics metrics, ClientMemory memory, Supplier<NodeIdentity> self) {
     /** @param api is that of every protocol */
-    record Offered(ClientApi api, TransferGrpcService transfer, List<LayerService> services) {}
+    record Offered(ClientApi api, TransferGrpcService transfer, List<LayerService> services, LongSupplier callNanos) {}
 
     Offered of(LocalReplication local, Diagnostics diagnostics) {
         Clock clock = ports.clock();
@@ -72,7 +73,7 @@ record ClientServices(
                 LayerService.of(new LockGrpcService(rpcs), self),
                 LayerService.of(new BackupGrpcService(rpcs), self, unread),
                 LayerService.of(new FeedGrpcService(rpcs), self, unread));
-        return new Offered(api, transfer, services);
+        return new Offered(api, transfer, services, rpcs::callNanos);
     }
 
     private ReplicationGrpcSettings rpcSettings(LiveSettings live) {

@@ -63,6 +63,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -79,6 +80,7 @@ final class Layers {
     private final Ports ports;
     private final NodeMetrics metrics;
     private final ClientMemory clientMemory;
+    private LongSupplier callNanos = () -> 0;
     private final NodeAssembly assembly;
     private final ExchangeSettings exchange;
     private final LayerChannels channels;
@@ -261,6 +263,11 @@ final class Layers {
                                                 .isPresent()));
     }
 
+    /** How long the current call of a client may take. */
+    LongSupplier callNanos() {
+        return callNanos;
+    }
+
     ClientMemory clientMemory() {
         return clientMemory;
     }
@@ -424,6 +431,7 @@ final class Layers {
                 new ClientServices(settings, ports, metrics, clientMemory, this::self).of(local, diagnostics);
         clientApi = offered.api();
         transferService = offered.transfer();
+        callNanos = offered.callNanos();
         services.addAll(offered.services());
         buildBus(members, local);
         programService = new ProgramGrpcService(ports::loopHere);

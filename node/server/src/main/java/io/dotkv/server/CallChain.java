@@ -62,7 +62,7 @@ public final class CallChain {
             CallObservers observers,
             ByteBudget unsent,
             MemoryAccount replies) {
-        this.answers = new LargeAnswers(replies);
+        this.answers = new LargeAnswers(replies, settings.callNanos());
         this.compression = settings.compression();
         this.parsed = new ParsedRequests(unsent, guard);
         this.guard = guard;

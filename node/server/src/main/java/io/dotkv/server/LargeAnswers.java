@@ -24,12 +24,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reserves the large answer of a read until it has gone out. Its size is not known before it is made. So an answer
  * without room is dropped, and the read runs again when that much is reserved. A read whose rows have had no room on
- * their way runs again too, with a reservation that keeps the number of such reads small.
+ * their way runs again too, until its deadline, with a reservation that keeps the number of such reads small.
  */
 final class LargeAnswers implements ServerInterceptor {
 
@@ -38,15 +39,23 @@ final class LargeAnswers implements ServerInterceptor {
             Set.of("Get", "GetMany", "Read", "ReadAt", "ReadKeys", "ReadRecords", "Scan", "CombineSets", "Explain");
 
     private static final long GUESSED_BYTES = 2 << 20;
-    private static final int MAX_GUESSES = 6;
 
-    /** Each guess waits so much longer than the one before, for the reads that have filled the memory. */
+    /** So many guesses each reserve more, and pause longer, than the one before. The later ones are like the last. */
+    private static final int GROWING_GUESSES = 6;
+
+    /** A guess waits for the reads that have filled the memory. */
     private static final long PAUSE_MILLIS = 50;
 
-    private final MemoryAccount replies;
+    /** With less time left, a client gets the refusal and not a timeout. */
+    private static final long LEAST_LEFT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    LargeAnswers(MemoryAccount replies) {
+    private final MemoryAccount replies;
+    private final LongSupplier callNanos;
+
+    /** @param callNanos how long the current call may take */
+    LargeAnswers(MemoryAccount replies, LongSupplier callNanos) {
         this.replies = replies;
+        this.callNanos = callNanos;
     }
 
     @Override
@@ -57,7 +66,7 @@ final class LargeAnswers implements ServerInterceptor {
         return connection != null
                         && method.getType() == MethodDescriptor.MethodType.UNARY
                         && READS.contains(method.getBareMethodName())
-                ? new RepeatableRead<>(call, headers, next, new CallRoom(connection, replies), connection.loop())
+                ? new RepeatableRead<>(call, headers, next, connection)
                 : next.startCall(call, headers);
     }
 
@@ -75,29 +84,27 @@ final class LargeAnswers implements ServerInterceptor {
     }
 
     /** Listens on the loop of the connection. The answer comes on any thread. */
-    private static final class RepeatableRead<Q, R> extends ForwardingServerCallListener<Q> {
+    private final class RepeatableRead<Q, R> extends ForwardingServerCallListener<Q> {
         private final ServerCall<Q, R> call;
         private final Metadata headers;
         private final ServerCallHandler<Q, R> next;
         private final CallRoom room;
         private final ScheduledExecutorService loop;
         private final Context context = Context.current();
+        private final Deadline lastGuess =
+                Deadline.after(callNanos.getAsLong() - LEAST_LEFT_NANOS, TimeUnit.NANOSECONDS);
         private ServerCall.Listener<Q> handler;
         private @Nullable Q request;
         private int guesses;
         private boolean hasHeaders;
 
         RepeatableRead(
-                ServerCall<Q, R> call,
-                Metadata headers,
-                ServerCallHandler<Q, R> next,
-                CallRoom room,
-                ScheduledExecutorService loop) {
-            this.loop = loop;
+                ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next, OpenConnection connection) {
+            this.loop = connection.loop();
             this.call = call;
             this.headers = headers;
             this.next = next;
-            this.room = room;
+            this.room = new CallRoom(connection, replies);
             this.handler = next.startCall(new ReadAttempt(true), headers);
         }
 
@@ -133,10 +140,9 @@ final class LargeAnswers implements ServerInterceptor {
                     TimeUnit.MILLISECONDS);
         }
 
-        /** Near its deadline, a client gets the refusal and not a timeout. */
         private boolean mayGuess() {
-            Deadline deadline = context.getDeadline();
-            return (deadline == null || deadline.timeRemaining(TimeUnit.SECONDS) > 0) && ++guesses <= MAX_GUESSES;
+            guesses = Math.min(guesses + 1, GROWING_GUESSES);
+            return !lastGuess.isExpired();
         }
 
         private void repeat() {

@@ -22,7 +22,8 @@ class OpenGuard implements Guard {
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 compression,
                 new MemoryPlan(0, 0, 0, 0, 64L << 20),
-                new ClientMemory(0, 0));
+                new ClientMemory(0, 0),
+                () -> 0);
     }
 
     /** A server on a free port that nothing guards or observes. */

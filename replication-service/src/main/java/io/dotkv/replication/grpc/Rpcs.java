@@ -145,6 +145,11 @@ public record Rpcs(
                 : "";
     }
 
+    /** How long the current call may still take. */
+    public long callNanos() {
+        return deadlineNanos(0) - clock.monotonicNanos();
+    }
+
     /** When to end a call: a little before its client does, so that the client gets to know why. */
     private long deadlineNanos(long waitNanos) {
         Deadline deadline = Context.current().getDeadline();
