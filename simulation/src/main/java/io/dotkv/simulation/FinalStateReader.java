@@ -21,12 +21,10 @@ import io.dotkv.storage.api.RowPage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
-import java.util.stream.Stream;
 
 /** Reads the {@link FinalState} of a cluster. */
 final class FinalStateReader {
@@ -47,7 +45,7 @@ final class FinalStateReader {
     static FinalState read(World world, LongConsumer pass, boolean withDigests) {
         Map<NodeId, ClusterView> views = new TreeMap<>();
         List<CompletableFuture<ReplicaState>> replicas = new ArrayList<>();
-        List<CompletableFuture<Optional<ReplicaDigests>>> digests = new ArrayList<>();
+        List<CompletableFuture<ReplicaDigests>> digests = new ArrayList<>();
         Map<NodeId, ReplicationStatus.Care> scrubs = new TreeMap<>();
         List<CompletableFuture<List<String>>> held = new ArrayList<>();
         List<String> unready = new ArrayList<>();
@@ -72,16 +70,27 @@ final class FinalStateReader {
             waited += World.SECOND / 10;
         }
         held.forEach(batches -> unready.addAll(batches.getNow(List.of("a storage does not list its batches"))));
-        return new FinalState(
-                views,
-                done(replicas).toList(),
-                unready,
-                done(digests).flatMap(Optional::stream).toList(),
-                scrubs);
+        return new FinalState(views, done(replicas, unready), unready, done(digests, unready), scrubs);
     }
 
-    private static <T> Stream<T> done(List<CompletableFuture<T>> answers) {
-        return answers.stream().filter(CompletableFuture::isDone).map(CompletableFuture::join);
+    /** An answer that is missing counts against its node, because the invariants would pass without it. */
+    private static <T> List<T> done(List<CompletableFuture<T>> answers, List<String> unready) {
+        List<T> done = new ArrayList<>();
+        for (CompletableFuture<T> answer : answers) {
+            switch (answer.state()) {
+                case SUCCESS -> done.add(answer.resultNow());
+                case FAILED -> unready.add(answer.exceptionNow().toString());
+                case RUNNING, CANCELLED -> unready.add("a storage does not show its rows or their digest in time");
+            }
+        }
+        return done;
+    }
+
+    private static <T> T valueOf(Outcome<T> outcome, SimulatedNode node, String what) {
+        if (outcome instanceof Outcome.Done<T>(T value)) {
+            return value;
+        }
+        throw new IllegalStateException(node.id() + " does not show " + what + ": " + outcome.trouble());
     }
 
     private static CompletableFuture<List<String>> oldBatches(SimulatedNode node) {
@@ -102,11 +111,10 @@ final class FinalStateReader {
         Requests.Scan scan =
                 new Requests.Scan(0, after, Bytes.EMPTY, ALL_ROWS, Set.of(clock.partition()), deadlineNanos(node));
         return node.storage().call(scan).toCompletableFuture().thenCompose(outcome -> {
-            if (outcome instanceof Outcome.Done<RowPage>(RowPage page)) {
-                page.rows().forEach(keyed -> rows.put(keyed.key(), keyed.row()));
-                if (!page.last()) {
-                    return state(node, clock, page.rows().getLast().key().bytes(), rows);
-                }
+            RowPage page = valueOf(outcome, node, "its rows");
+            page.rows().forEach(keyed -> rows.put(keyed.key(), keyed.row()));
+            if (!page.last()) {
+                return state(node, clock, page.rows().getLast().key().bytes(), rows);
             }
             return CompletableFuture.completedFuture(
                     new ReplicaState(node.id(), clock.partition(), clock.clock(), clock.voting(), rows));
@@ -114,7 +122,7 @@ final class FinalStateReader {
     }
 
     /** Adds the ranges behind those that are known. */
-    private static CompletableFuture<Optional<ReplicaDigests>> digest(
+    private static CompletableFuture<ReplicaDigests> digest(
             SimulatedNode node, PartitionClock clock, List<Digests.Range> ranges) {
         Requests.Digest request = new Requests.Digest(
                 Long.MAX_VALUE,
@@ -126,13 +134,10 @@ final class FinalStateReader {
                 Long.MAX_VALUE,
                 deadlineNanos(node));
         return node.storage().call(request).toCompletableFuture().thenCompose(outcome -> {
-            if (!(outcome instanceof Outcome.Done<Digests>(Digests page))) {
-                return CompletableFuture.completedFuture(Optional.empty());
-            }
+            Digests page = valueOf(outcome, node, "a digest");
             ranges.addAll(page.ranges());
             return page.end().isEmpty()
-                    ? CompletableFuture.completedFuture(
-                            Optional.of(new ReplicaDigests(node.id(), clock.partition(), ranges)))
+                    ? CompletableFuture.completedFuture(new ReplicaDigests(node.id(), clock.partition(), ranges))
                     : digest(node, clock, ranges);
         });
     }
