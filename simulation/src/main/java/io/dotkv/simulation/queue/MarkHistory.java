@@ -24,6 +24,11 @@ import org.jspecify.annotations.Nullable;
  * has left a prefix.
  */
 public final class MarkHistory implements CommandHistory {
+    private static final String PREFIX = "marks:";
+
+    /** The keys of the sets. */
+    public static final List<String> KEYS = new JobQueue(PREFIX).sharedKeys();
+
     private final JobQueue sets;
     private final History history;
     private final LongPredicate areProgramsWhole;
@@ -49,7 +54,7 @@ public final class MarkHistory implements CommandHistory {
 
     /** Both conditions are asked at the end, with the time at which an attempt was sent. */
     public MarkHistory(History history, LongPredicate areProgramsWhole, LongPredicate leavePipelinesPrefixes) {
-        this.sets = new JobQueue("marks:");
+        this.sets = new JobQueue(PREFIX);
         this.history = history;
         this.areProgramsWhole = areProgramsWhole;
         this.leavePipelinesPrefixes = leavePipelinesPrefixes;

@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -194,8 +195,8 @@ final class CommandRounds {
         return CompletableFuture.allOf(stages.toArray(CompletableFuture<?>[]::new));
     }
 
-    /** See {@link RedisSessions#hadHomeSince}. */
-    boolean hadHomeSince(long nanos) {
-        return sessions.hadHomeSince(nanos);
+    /** See {@link RedisSessions#hadOneHomeSince}. */
+    LongPredicate hadOneHomeSince(List<String> keys) {
+        return sessions.hadOneHomeSince(keys);
     }
 }

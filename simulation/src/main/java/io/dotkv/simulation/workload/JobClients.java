@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongPredicate;
+import java.util.stream.IntStream;
 
 /**
  * Clients of job queues. During the faults, two queues in database 0 must lose no job: one whose keys have a {@code
@@ -22,13 +23,15 @@ public final class JobClients implements CheckedClients {
     private static final int CALLS_OF_CALM_CLIENT = 12;
     /** So many jobs make a list too large for the row of its key. */
     private static final int MANY = 80;
+    /** If so many keys with the prefix of a queue have one home, all of its keys have. */
+    private static final int SAMPLED_KEYS = 40;
 
     private final ClientPorts ports;
     private final CommandRounds rounds;
     private final List<CommandHistory> available;
     private final CommandHistory strict;
     private final CommandHistory marks;
-    private final LongPredicate areProgramsWhole;
+    private final boolean losesRegion;
     private final List<CompletableFuture<?>> clients = new ArrayList<>();
     private boolean isOver;
 
@@ -39,9 +42,10 @@ public final class JobClients implements CheckedClients {
     public JobClients(ClientPorts ports, boolean losesDisks, boolean losesRegion) {
         this.ports = ports;
         this.rounds = new CommandRounds(ports);
-        this.areProgramsWhole = sentNanos -> rounds.hadHomeSince(sentNanos) && !losesRegion;
-        this.marks = new MarkHistory(
-                ports.history(), areProgramsWhole, sentNanos -> rounds.hadHomeSince(sentNanos) && !losesDisks);
+        this.losesRegion = losesRegion;
+        LongPredicate hadOneHome = rounds.hadOneHomeSince(MarkHistory.KEYS);
+        this.marks =
+                new MarkHistory(ports.history(), hadOneHome.and(_ -> !losesRegion), hadOneHome.and(_ -> !losesDisks));
         // Workers block only on a short queue, so most runs add few jobs at once.
         int mostAtOnce = ports.random().nextInt(4) == 0 ? MANY : 2;
         this.available = List.of(queue(0, "{mail}", false, mostAtOnce), queue(0, "mail:", false, mostAtOnce));
@@ -49,10 +53,12 @@ public final class JobClients implements CheckedClients {
     }
 
     private CommandHistory queue(int database, String prefix, boolean isAtomic, int mostAtOnce) {
+        List<String> sample =
+                IntStream.range(0, SAMPLED_KEYS).mapToObj(at -> prefix + at).toList();
         return new JobHistory(
                 new JobHistory.Settings(database, prefix, isAtomic, ports.hasOneOrder(), mostAtOnce),
                 ports.history(),
-                areProgramsWhole);
+                rounds.hadOneHomeSince(sample).and(_ -> !losesRegion));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.dotkv.simulation.workload;
 
 import io.dotkv.bus.PeerBookmarks;
 import io.dotkv.commands.Reply;
+import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.trace.TraceContext;
@@ -30,13 +31,16 @@ import io.dotkv.simulation.redis.Pipeline;
 import io.dotkv.simulation.redis.PipelineAnswer;
 import io.dotkv.simulation.regional.TrimScript;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -51,9 +55,9 @@ final class RedisSessions {
     private final long operationNanos;
     private final boolean forwards;
     private final Map<NodeId, Port> byNode = new TreeMap<>();
+    private final LinkedHashMap<List<Bytes>, Long> lackedHomeNanos = new LinkedHashMap<>();
 
     private Predicate<NodeId> isUsed = _ -> true;
-    private long lackedHomeNanos = -1;
     private boolean sweepsPops;
 
     private record Port(NodeProcess process, Sessions sessions, ProgramHost host) {}
@@ -83,23 +87,25 @@ final class RedisSessions {
         isUsed = nodes::contains;
     }
 
-    /** Whether each node of the formed cluster has known a home whenever a pipeline began or ended since then. */
-    boolean hadHomeSince(long nanos) {
-        return lackedHomeNanos < nanos;
+    /**
+     * Tells for a time whether these keys of database 0 have had one home at each node of the formed cluster, whenever
+     * a pipeline began or ended since then. Call it before the first pipeline.
+     */
+    LongPredicate hadOneHomeSince(List<String> keys) {
+        List<Bytes> watched = keys.stream().map(Bytes::utf8).toList();
+        lackedHomeNanos.putIfAbsent(watched, -1L);
+        return nanos -> Objects.requireNonNull(lackedHomeNanos.get(watched)) < nanos;
     }
 
     private void lookForHome() {
-        for (SimulatedNode node : ports.nodes()) {
-            if (node.isUp()
-                    && node.isMember()
-                    && node.replication().layoutVersion() > 0
-                    && node.replication()
-                            .home()
-                            .current(ports.place().levelAt(node))
-                            .isEmpty()) {
-                lackedHomeNanos = ports.nowNanos();
-            }
-        }
+        lackedHomeNanos.replaceAll((keys, nanos) -> haveOneHome(keys) ? nanos : ports.nowNanos());
+    }
+
+    private boolean haveOneHome(List<Bytes> keys) {
+        return ports.nodes().stream()
+                .filter(node ->
+                        node.isUp() && node.isMember() && node.replication().layoutVersion() > 0)
+                .allMatch(node -> node.replication().home().exists(ports.place().levelAt(node), 0, keys));
     }
 
     /** Sends a pipeline to a random node, on a new connection. */
