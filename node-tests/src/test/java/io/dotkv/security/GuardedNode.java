@@ -8,7 +8,7 @@ import io.dotkv.client.call.Endpoint;
 import io.dotkv.client.internal.ChannelSecurity;
 import io.dotkv.client.internal.Channels;
 import io.dotkv.kernel.ByteBudget;
-import io.dotkv.kernel.MemoryAccount;
+import io.dotkv.kernel.ClientMemory;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.system.SystemClock;
 import io.dotkv.kernel.system.ThreadScheduler;
@@ -21,6 +21,7 @@ import io.dotkv.proto.cluster.v1.GetClusterRequest;
 import io.dotkv.proto.cluster.v1.GetClusterResponse;
 import io.dotkv.proto.security.v1.SecurityServiceGrpc;
 import io.dotkv.proto.security.v1.WhoAmIRequest;
+import io.dotkv.redis.port.LoopScheduler;
 import io.dotkv.replication.api.ClientApi;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.RequestContext;
@@ -106,15 +107,17 @@ final class GuardedNode implements AutoCloseable {
                 .channelFactory(this::gated)
                 .directExecutor();
         Rpcs rpcs = rpcs(security.authorized(api(layer)));
+        Pipelines pipelines = new Pipelines(
+                rpcs,
+                new ClientMemory(1 << 20, 1 << 20),
+                new ByteBudget(1 << 20),
+                () -> Runnable::run,
+                new LoopScheduler(loop.next()));
         Stream.of(
                         security.service(),
                         new Members(),
-                        new ReplicationGrpcService(
-                                new Pipelines(
-                                        rpcs, new MemoryAccount(1 << 20), new ByteBudget(1 << 20), () -> Runnable::run),
-                                () -> "id"),
-                        new StrictGrpcService(new Pipelines(
-                                rpcs, new MemoryAccount(1 << 20), new ByteBudget(1 << 20), () -> Runnable::run)),
+                        new ReplicationGrpcService(pipelines, () -> "id"),
+                        new StrictGrpcService(pipelines),
                         new LockGrpcService(rpcs),
                         new FeedGrpcService(rpcs),
                         new BackupGrpcService(rpcs))

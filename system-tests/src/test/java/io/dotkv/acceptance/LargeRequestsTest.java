@@ -10,6 +10,7 @@ import io.dotkv.commands.Reply;
 import io.dotkv.kernel.testkit.Soak;
 import io.dotkv.launcher.RespClient;
 import io.dotkv.proto.collection.v1.CollectionServiceGrpc;
+import io.dotkv.proto.replication.v1.GetRequest;
 import io.dotkv.proto.replication.v1.PipelineRequest;
 import io.dotkv.proto.replication.v1.PipelineResponse;
 import io.dotkv.proto.replication.v1.PutRequest;
@@ -179,7 +180,7 @@ final class LargeRequestsTest {
                 run(LargeForm.parse("PUT and GET"), "HTTP", node, own -> putAndGet(http, node, own));
             }
         } else if (way == Way.BESIDE_A_STALLED_REPLICA) {
-            run(LargeForm.parse("Pipeline OWN"), way.name(), node, own -> putInPipeline(node, own));
+            run(LargeForm.parse("Pipeline OWN"), way.name(), node, own -> putAndGetInPipeline(node, own));
         }
     }
 
@@ -265,16 +266,20 @@ final class LargeRequestsTest {
                 .isFalse();
     }
 
-    private static void putInPipeline(RunningNode node, String own) throws InterruptedException, StatusException {
+    private static void putAndGetInPipeline(RunningNode node, String own) throws InterruptedException, StatusException {
         var pipeline = ReplicationServiceGrpc.newBlockingV2Stub(node.channel())
                 .withDeadlineAfter(5, TimeUnit.MINUTES)
                 .pipeline();
         pipeline.write(PipelineRequest.newBuilder()
                 .setPut(PutRequest.newBuilder().setKey(own).setValue(LargeForm.BIG))
                 .build());
+        pipeline.write(PipelineRequest.newBuilder()
+                .setGet(GetRequest.newBuilder().setKey("string"))
+                .build());
         pipeline.halfClose();
-        PipelineResponse answer = pipeline.read();
-        assertThat(answer.hasPut()).as(answer::toString).isTrue();
+        for (PipelineResponse answer : List.of(pipeline.read(), pipeline.read())) {
+            assertThat(answer.hasFailure()).as(answer::toString).isFalse();
+        }
     }
 
     private static void putAndGet(HttpClient http, RunningNode node, String own)

@@ -11,6 +11,9 @@ public record ClientMemory(MemoryAccount requests, MemoryAccount replies) {
     /** A message of gRPC or HTTP up to this size needs no reservation. It fits into the first window of its stream. */
     public static final int FREE_MESSAGE_BYTES = 63 << 10;
 
+    /** A message of gRPC or HTTP is in memory as bytes, as a parsed message, and as an operation or a result. */
+    public static final int COPIES_OF_MESSAGE = 3;
+
     public ClientMemory(long requestBytes, long replyBytes) {
         this(new MemoryAccount(requestBytes), new MemoryAccount(replyBytes));
     }

@@ -55,7 +55,7 @@ record ClientServices(
         metrics.observeUnsentStreams(streams::heldBytes);
         Rpcs rpcs =
                 new Rpcs(api, NodeSecurity::caller, clock, rpcSettings(diagnostics.live()), streams, measured::failed);
-        Pipelines pipelines = new Pipelines(rpcs, memory.requests(), answers, ports.loops()::current);
+        Pipelines pipelines = new Pipelines(rpcs, memory, answers, ports.loops()::current, ports.scheduler());
         UnreadStreams unread = new UnreadStreams(ports.scheduler());
         RequestIds requestIds = new RequestIds(ports.random());
         LayoutHeader layout = new LayoutHeader(local::layoutVersion);

@@ -1,14 +1,12 @@
 package io.dotkv.server;
 
-import com.google.protobuf.Any;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
-import com.google.rpc.ErrorInfo;
 import io.dotkv.kernel.ClientMemory;
 import io.dotkv.kernel.MemoryAccount;
 import io.dotkv.proto.replication.v1.GetManyResponse;
 import io.dotkv.server.connection.CallRoom;
 import io.dotkv.server.connection.OpenConnection;
+import io.dotkv.wire.ReadGuesses;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
@@ -20,7 +18,6 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.protobuf.StatusProto;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -30,24 +27,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reserves the large answer of a read until it has gone out. Its size is not known before it is made. So an answer
  * without room is dropped, and the read runs again when that much is reserved. A read whose rows have had no room on
- * their way runs again too, until its deadline, with a reservation that keeps the number of such reads small.
+ * their way runs again too, until its deadline, with a {@linkplain ReadGuesses guess}.
  */
 final class LargeAnswers implements ServerInterceptor {
 
     /** In all services for clients, the rpcs with these names change nothing. */
     private static final Set<String> READS =
             Set.of("Get", "GetMany", "Read", "ReadAt", "ReadKeys", "ReadRecords", "Scan", "CombineSets", "Explain");
-
-    private static final long GUESSED_BYTES = 2 << 20;
-
-    /** So many guesses each reserve more, and pause longer, than the one before. The later ones are like the last. */
-    private static final int GROWING_GUESSES = 6;
-
-    /** A guess waits for the reads that have filled the memory. */
-    private static final long PAUSE_MILLIS = 50;
-
-    /** With less time left, a client gets the refusal and not a timeout. */
-    private static final long LEAST_LEFT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final MemoryAccount replies;
     private final LongSupplier callNanos;
@@ -70,19 +56,6 @@ final class LargeAnswers implements ServerInterceptor {
                 : next.startCall(call, headers);
     }
 
-    private static boolean isOverload(List<Any> details) {
-        try {
-            for (Any detail : details) {
-                if (detail.is(ErrorInfo.class)) {
-                    return detail.unpack(ErrorInfo.class).getReason().equals("OVERLOADED");
-                }
-            }
-            return false;
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("this node has packed the details", e);
-        }
-    }
-
     /** Listens on the loop of the connection. The answer comes on any thread. */
     private final class RepeatableRead<Q, R> extends ForwardingServerCallListener<Q> {
         private final ServerCall<Q, R> call;
@@ -90,12 +63,12 @@ final class LargeAnswers implements ServerInterceptor {
         private final ServerCallHandler<Q, R> next;
         private final CallRoom room;
         private final ScheduledExecutorService loop;
+        private final ReadGuesses guesses = new ReadGuesses();
         private final Context context = Context.current();
         private final Deadline lastGuess =
-                Deadline.after(callNanos.getAsLong() - LEAST_LEFT_NANOS, TimeUnit.NANOSECONDS);
+                Deadline.after(callNanos.getAsLong() - ReadGuesses.LEAST_LEFT_NANOS, TimeUnit.NANOSECONDS);
         private ServerCall.Listener<Q> handler;
         private @Nullable Q request;
-        private int guesses;
         private boolean hasHeaders;
 
         RepeatableRead(
@@ -135,14 +108,7 @@ final class LargeAnswers implements ServerInterceptor {
         private void awaitRoom(long bytes) {
             handler = new ServerCall.Listener<>() {};
             var _ = loop.schedule(
-                    () -> room.reserve(bytes, context.wrap(this::repeat)),
-                    guesses * PAUSE_MILLIS,
-                    TimeUnit.MILLISECONDS);
-        }
-
-        private boolean mayGuess() {
-            guesses = Math.min(guesses + 1, GROWING_GUESSES);
-            return !lastGuess.isExpired();
+                    () -> room.reserve(bytes, context.wrap(this::repeat)), guesses.pauseNanos(), TimeUnit.NANOSECONDS);
         }
 
         private void repeat() {
@@ -173,9 +139,10 @@ final class LargeAnswers implements ServerInterceptor {
                 long bytes = answer instanceof MessageLite message ? message.getSerializedSize() : 0;
                 if (answer instanceof GetManyResponse batch
                         && batch.getResultsList().stream()
-                                .anyMatch(each -> isOverload(each.getFailure().getDetailsList()))
-                        && mayGuess()) {
-                    lackedBytes = Math.max(bytes, guesses * GUESSED_BYTES);
+                                .anyMatch(each ->
+                                        ReadGuesses.isOverload(each.getFailure().getDetailsList()))
+                        && !lastGuess.isExpired()) {
+                    lackedBytes = Math.max(bytes, guesses.nextBytes());
                     return;
                 } else if (bytes > ClientMemory.FREE_MESSAGE_BYTES && !room.tryReserve(bytes)) {
                     lackedBytes = bytes;
@@ -189,10 +156,10 @@ final class LargeAnswers implements ServerInterceptor {
             @Override
             public void close(Status status, Metadata trailers) {
                 if (status.getCode() == Status.Code.RESOURCE_EXHAUSTED
-                        && isOverload(StatusProto.fromStatusAndTrailers(status, trailers)
+                        && ReadGuesses.isOverload(StatusProto.fromStatusAndTrailers(status, trailers)
                                 .getDetailsList())
-                        && mayGuess()) {
-                    lackedBytes = guesses * GUESSED_BYTES;
+                        && !lastGuess.isExpired()) {
+                    lackedBytes = guesses.nextBytes();
                 }
                 if (lackedBytes == 0) {
                     super.close(status, trailers);

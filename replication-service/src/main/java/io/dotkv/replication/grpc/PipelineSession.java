@@ -13,14 +13,17 @@ import io.dotkv.replication.api.Result;
 import io.dotkv.replication.grpc.codec.StatusTable;
 import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.wire.PossibleAge;
+import io.dotkv.wire.ReadGuesses;
 import io.dotkv.wire.SerialTask;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -32,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Their answers wait in a queue. The stream's event loop writes all that are there at the end of its turn, while the
  * stream is ready. An operation is in flight until its answer has been handed to the stream, and for each that is, one
  * more is asked of the client. So the queue is bounded by the number in flight, and a client that does not read its
- * answers is not listened to. Its bytes are bounded by the room that all pipelines share: a value for which there is
- * none is not answered, but a failure in its place.
+ * answers is not listened to. Its bytes are bounded by the room that all pipelines share: a read for which there is
+ * none is {@linkplain PostponedReads postponed}.
  *
  * <p>When its session ends, it takes no more operations, and answers those under way first. So its status holds for
  * exactly the operations without an answer.
@@ -42,6 +45,8 @@ final class PipelineSession<Q extends MessageLite, R extends MessageLite> implem
 
     /** A running operation is in memory as itself, and as a row or a message for other replicas. */
     private static final int COPIES = 2;
+
+    private static final Status NO_ROOM = StatusTable.of(new Result.NotApplied<>(FailureMessages.TOO_MANY_ANSWERS));
 
     private final PipelineProtocol<Q, R> protocol;
     private final Rpcs rpcs;
@@ -52,7 +57,9 @@ final class PipelineSession<Q extends MessageLite, R extends MessageLite> implem
     private final Queue<R> answers = new ConcurrentLinkedQueue<>();
     private final Set<Slot> running = ConcurrentHashMap.newKeySet();
     private final AtomicInteger inFlight = new AtomicInteger();
+    private final Executor loop;
     private final SerialTask writer;
+    private final PostponedReads postponed;
 
     private long handedBytes;
     private int arrived;
@@ -65,10 +72,12 @@ final class PipelineSession<Q extends MessageLite, R extends MessageLite> implem
         this.protocol = protocol;
         this.rpcs = shared.rpcs();
         this.context = context;
-        this.requests = shared.requests();
+        this.requests = shared.memory().requests();
         this.room = shared.room();
-        this.writer = new SerialTask(shared.loop().get(), this::write);
+        this.loop = shared.loop().get();
+        this.writer = new SerialTask(loop, this::write);
         this.out = (ServerCallStreamObserver<R>) out;
+        this.postponed = new PostponedReads(shared.memory().replies(), shared.timers(), this::hasReadAll);
     }
 
     PipelineSession<Q, R> begin() {
@@ -91,7 +100,7 @@ final class PipelineSession<Q extends MessageLite, R extends MessageLite> implem
         }
         PipelineProtocol.Envelope envelope = protocol.envelopeOf(request);
         long deadlineNanos = rpcs.clock().monotonicNanos() + timeoutNanos(envelope) - PossibleAge.nanos();
-        Slot slot = new Slot(envelope.id());
+        Slot slot = new Slot(envelope.id(), deadlineNanos);
         PipelineProtocol.Part<?, R> part = protocol.decode(request, deadlineNanos);
         if (part != null) {
             slot.keep(request.getSerializedSize());
@@ -133,6 +142,15 @@ final class PipelineSession<Q extends MessageLite, R extends MessageLite> implem
                         TimeUnit.MILLISECONDS.toNanos(millis), rpcs.settings().maxDeadlineNanos());
     }
 
+    /** Half of the room stays for the pipelines whose clients have read all their answers. */
+    private boolean hasItsShare() {
+        return room.heldBytes() > room.maxBytes() / 2 && !hasReadAll();
+    }
+
+    private boolean hasReadAll() {
+        return answers.isEmpty() && out.isReady();
+    }
+
     private void stop(Status why) {
         denial = why;
         writer.wake();
@@ -162,6 +180,7 @@ final class PipelineSession<Q extends MessageLite, R extends MessageLite> implem
             forget();
             return;
         }
+        postponed.proceedIfRead();
         if (written > 0) {
             inFlight.addAndGet(-written);
             out.request(written);
@@ -204,15 +223,23 @@ final class PipelineSession<Q extends MessageLite, R extends MessageLite> implem
     }
 
     /** Where the answer to one operation goes. */
-    private final class Slot {
+    private final class Slot implements PostponedReads.Postponed {
 
         private final long id;
+        private final long deadlineNanos;
         private final int number = arrived++;
         private volatile @Nullable Future<?> operation;
         private volatile MemoryAccount.@Nullable Reservation kept;
 
-        Slot(long id) {
+        /** Null unless the operation is a read. */
+        private @Nullable Runnable repeat;
+
+        /** Why the operation last found no room. */
+        private volatile @Nullable Status overload;
+
+        Slot(long id, long deadlineNanos) {
             this.id = id;
+            this.deadlineNanos = deadlineNanos;
         }
 
         void keep(long requestBytes) {
@@ -227,6 +254,9 @@ final class PipelineSession<Q extends MessageLite, R extends MessageLite> implem
             MemoryAccount.Reservation reservation = kept;
             if (reservation != null) {
                 reservation.release();
+            }
+            if (overload != null) {
+                postponed.remove(this);
             }
         }
 
@@ -248,23 +278,59 @@ final class PipelineSession<Q extends MessageLite, R extends MessageLite> implem
 
         <T> void serve(PipelineProtocol.Part<T, R> part, TraceContext trace) {
             running.add(this);
-            operation = rpcs.serve(
+            repeat = part.decoded().tellsOutcome() ? null : () -> serve(part, trace);
+            Future<?> begun = rpcs.serve(
                     context.part(part.name(), trace),
                     part.decoded(),
                     answer -> done(part.response().apply(answer)),
-                    this::failed);
+                    this::refused);
+            operation = begun;
+            if (begun.isDone()) {
+                operation = null;
+            }
             if (over) {
                 cancel();
             }
         }
 
         private void done(R whole) {
-            if (room.tryTakeAnswer(whole.getSerializedSize())) {
-                answer(whole);
-            } else {
-                rpcs.unsent().accept(FailureMessages.TOO_MANY_ANSWERS);
-                failed(StatusTable.of(new Result.NotApplied<>(FailureMessages.TOO_MANY_ANSWERS)));
+            long bytes = whole.getSerializedSize();
+            if (bytes > ByteBudget.SMALL_BYTES && hasItsShare() && postpone(NO_ROOM)) {
+                return;
             }
+            if (room.tryTakeAnswer(bytes)) {
+                answer(whole);
+            } else if (!postpone(NO_ROOM)) {
+                giveUp();
+            }
+        }
+
+        private void refused(Status status) {
+            if (!ReadGuesses.isOverload(status.getDetailsList()) || !postpone(status)) {
+                failed(status);
+            }
+        }
+
+        /** False for a write, or near the deadline. The operation is forgotten, because it still holds its result. */
+        private boolean postpone(Status why) {
+            operation = null;
+            overload = why;
+            return repeat != null
+                    && postponed.add(this, deadlineNanos - rpcs.clock().monotonicNanos());
+        }
+
+        @Override
+        public void runAgain() {
+            loop.execute(Objects.requireNonNull(repeat));
+        }
+
+        @Override
+        public void giveUp() {
+            Status why = Objects.requireNonNull(overload);
+            if (why.equals(NO_ROOM)) {
+                rpcs.unsent().accept(FailureMessages.TOO_MANY_ANSWERS);
+            }
+            failed(why);
         }
 
         void failed(Status status) {
@@ -284,8 +350,8 @@ final class PipelineSession<Q extends MessageLite, R extends MessageLite> implem
         /** Queues an answer that has room. */
         private void answer(R response) {
             running.remove(this);
-            release();
             answers.add(response);
+            release();
             writer.wake();
         }
     }

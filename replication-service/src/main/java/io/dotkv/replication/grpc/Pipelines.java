@@ -2,7 +2,8 @@ package io.dotkv.replication.grpc;
 
 import com.google.protobuf.MessageLite;
 import io.dotkv.kernel.ByteBudget;
-import io.dotkv.kernel.MemoryAccount;
+import io.dotkv.kernel.ClientMemory;
+import io.dotkv.kernel.ports.Scheduler;
 import io.grpc.ServerCallHandler;
 import io.grpc.stub.ServerCalls;
 import java.util.concurrent.Executor;
@@ -11,11 +12,12 @@ import java.util.function.Supplier;
 /**
  * What the pipelines of a node share.
  *
- * @param requests counts large operations until they are answered, so that further ones wait with their clients
+ * @param memory counts large operations until they are answered, so that further ones wait with their clients
  * @param room for the answers that their clients have not read
  * @param loop gives the event loop of the calling thread
+ * @param timers lets reads without room wait
  */
-public record Pipelines(Rpcs rpcs, MemoryAccount requests, ByteBudget room, Supplier<Executor> loop) {
+public record Pipelines(Rpcs rpcs, ClientMemory memory, ByteBudget room, Supplier<Executor> loop, Scheduler timers) {
 
     public <Q extends MessageLite, R extends MessageLite> ServerCallHandler<Q, R> handler(
             PipelineProtocol<Q, R> protocol) {

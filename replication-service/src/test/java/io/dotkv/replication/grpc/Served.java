@@ -1,7 +1,7 @@
 package io.dotkv.replication.grpc;
 
 import io.dotkv.kernel.ByteBudget;
-import io.dotkv.kernel.MemoryAccount;
+import io.dotkv.kernel.ClientMemory;
 import io.dotkv.kernel.simulated.SimulatedTime;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc.ReplicationServiceBlockingStub;
@@ -43,7 +43,13 @@ public final class Served implements AutoCloseable {
         try {
             server = InProcessServerBuilder.forName(name)
                     .addService(new ReplicationGrpcService(
-                            new Pipelines(rpcs, new MemoryAccount(1 << 20), room, () -> Runnable::run), requestIds))
+                            new Pipelines(
+                                    rpcs,
+                                    new ClientMemory(1 << 20, 1 << 20),
+                                    room,
+                                    () -> Runnable::run,
+                                    new SimulatedTime(1)),
+                            requestIds))
                     .build()
                     .start();
         } catch (IOException e) {

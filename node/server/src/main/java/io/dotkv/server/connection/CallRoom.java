@@ -1,7 +1,7 @@
 package io.dotkv.server.connection;
 
+import io.dotkv.kernel.ClientMemory;
 import io.dotkv.kernel.MemoryAccount;
-import io.dotkv.server.limits.MemoryPlan;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -38,14 +38,14 @@ public final class CallRoom {
     }
 
     public boolean tryReserve(long messageBytes) {
-        boolean hasRoom = reservation.tryGrowTo(MemoryPlan.COPIES_OF_MESSAGE * messageBytes);
+        boolean hasRoom = reservation.tryGrowTo(ClientMemory.COPIES_OF_MESSAGE * messageBytes);
         releaseIfOver();
         return hasRoom;
     }
 
     /** Runs a task on the loop of the connection when the room is reserved, unless the call has ended by then. */
     public void reserve(long messageBytes, Runnable then) {
-        CompletableFuture<Void> granted = reservation.growTo(MemoryPlan.COPIES_OF_MESSAGE * messageBytes);
+        CompletableFuture<Void> granted = reservation.growTo(ClientMemory.COPIES_OF_MESSAGE * messageBytes);
         awaited = granted;
         releaseIfOver();
         var _ = granted.thenRunAsync(

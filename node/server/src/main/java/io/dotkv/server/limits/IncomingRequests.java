@@ -129,7 +129,7 @@ public final class IncomingRequests extends ServerStreamTracer.Factory {
                 unpacked.release();
                 throw refusal != null ? NoRoom.forRequest() : NoRoom.forStream();
             }
-            unpacked.resize(MemoryPlan.COPIES_OF_MESSAGE * totalBytes);
+            unpacked.resize(ClientMemory.COPIES_OF_MESSAGE * totalBytes);
             // Another thread can end the call meanwhile.
             if (isClosed) {
                 unpacked.release();

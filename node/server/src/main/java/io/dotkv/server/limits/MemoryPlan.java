@@ -17,9 +17,6 @@ import java.util.Optional;
  * @param network buffers of messages that come in or have not gone out; the start script sets an eighth
  */
 public record MemoryPlan(long limit, long heap, long blockCache, long memtables, long network) {
-    /** A message of gRPC or HTTP is in memory as bytes, as a parsed message, and as an operation or a result. */
-    public static final int COPIES_OF_MESSAGE = 3;
-
     /** What a node takes that nobody says anything else, unless the machine or the container has less. */
     static final long DEFAULT_LIMIT = 1L << 30;
 
