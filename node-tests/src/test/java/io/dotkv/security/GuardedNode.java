@@ -111,6 +111,7 @@ final class GuardedNode implements AutoCloseable {
                 rpcs,
                 new ClientMemory(1 << 20, 1 << 20),
                 new ByteBudget(1 << 20),
+                new ByteBudget(1 << 20),
                 () -> Runnable::run,
                 new LoopScheduler(loop.next()));
         Stream.of(

@@ -55,7 +55,9 @@ record ClientServices(
         metrics.observeUnsentStreams(streams::heldBytes);
         Rpcs rpcs =
                 new Rpcs(api, NodeSecurity::caller, clock, rpcSettings(diagnostics.live()), streams, measured::failed);
-        Pipelines pipelines = new Pipelines(rpcs, memory, answers, ports.loops()::current, ports.scheduler());
+        ByteBudget postponed = new ByteBudget(settings.memory().postponedReadBytes());
+        Pipelines pipelines =
+                new Pipelines(rpcs, memory, answers, postponed, ports.loops()::current, ports.scheduler());
         UnreadStreams unread = new UnreadStreams(ports.scheduler());
         RequestIds requestIds = new RequestIds(ports.random());
         LayoutHeader layout = new LayoutHeader(local::layoutVersion);

@@ -107,6 +107,7 @@ final class LargeAnswers implements ServerInterceptor {
         /** Forgets the handler at once, because it still holds its result. */
         private void awaitRoom(long bytes) {
             handler = new ServerCall.Listener<>() {};
+            room.giveBack();
             var _ = loop.schedule(
                     () -> room.reserve(bytes, context.wrap(this::repeat)), guesses.pauseNanos(), TimeUnit.NANOSECONDS);
         }

@@ -31,6 +31,7 @@ final class BatchGets implements BatchResults<PlainValues, List<Result<PlainValu
     private final ByteBudget.Share room;
     private long bytes;
     private boolean isFull;
+    private boolean hasLargeValue;
 
     BatchGets(int count, int maxBytes, ByteBudget.Share room) {
         this.results = new ArrayList<>(Collections.nCopies(count, LEFT_OUT));
@@ -53,6 +54,7 @@ final class BatchGets implements BatchResults<PlainValues, List<Result<PlainValu
         long left = maxBytes - SLOT_BYTES * results.size();
         if (size > left) {
             // It would not fit alone either, so it must not keep the other keys out.
+            hasLargeValue = true;
             return Optional.empty();
         }
         if (bytes > 0 && bytes + size > Math.min(left, USUAL_MAX_BYTES)) {
@@ -66,8 +68,15 @@ final class BatchGets implements BatchResults<PlainValues, List<Result<PlainValu
         return Optional.empty();
     }
 
+    /** A batch that asks for more than fits may have filled the memory itself. Then it is in vain to repeat it. */
     @Override
     public List<Result<PlainValues>> answer() {
+        if (isFull || hasLargeValue) {
+            results.replaceAll(result -> result instanceof Result.NotApplied<PlainValues>(Failure failure)
+                            && failure.reason() == Failure.Reason.OVERLOADED
+                    ? LEFT_OUT
+                    : result);
+        }
         return results;
     }
 }

@@ -26,6 +26,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +47,9 @@ final class PipelineSession<Q extends MessageLite, R extends MessageLite> implem
     /** A running operation is in memory as itself, and as a row or a message for other replicas. */
     private static final int COPIES = 2;
 
+    /** What a postponed read holds beside its request. */
+    private static final int SLOT_BYTES = 1024;
+
     private static final Status NO_ROOM = StatusTable.of(new Result.NotApplied<>(FailureMessages.TOO_MANY_ANSWERS));
 
     private final PipelineProtocol<Q, R> protocol;
@@ -54,6 +58,7 @@ final class PipelineSession<Q extends MessageLite, R extends MessageLite> implem
     private final ServerCallStreamObserver<R> out;
     private final MemoryAccount requests;
     private final ByteBudget room;
+    private final ByteBudget waiting;
     private final Queue<R> answers = new ConcurrentLinkedQueue<>();
     private final Set<Slot> running = ConcurrentHashMap.newKeySet();
     private final AtomicInteger inFlight = new AtomicInteger();
@@ -74,6 +79,7 @@ final class PipelineSession<Q extends MessageLite, R extends MessageLite> implem
         this.context = context;
         this.requests = shared.memory().requests();
         this.room = shared.room();
+        this.waiting = shared.postponed();
         this.loop = shared.loop().get();
         this.writer = new SerialTask(loop, this::write);
         this.out = (ServerCallStreamObserver<R>) out;
@@ -100,7 +106,7 @@ final class PipelineSession<Q extends MessageLite, R extends MessageLite> implem
         }
         PipelineProtocol.Envelope envelope = protocol.envelopeOf(request);
         long deadlineNanos = rpcs.clock().monotonicNanos() + timeoutNanos(envelope) - PossibleAge.nanos();
-        Slot slot = new Slot(envelope.id(), deadlineNanos);
+        Slot slot = new Slot(envelope.id(), deadlineNanos, request.getSerializedSize());
         PipelineProtocol.Part<?, R> part = protocol.decode(request, deadlineNanos);
         if (part != null) {
             slot.keep(request.getSerializedSize());
@@ -227,6 +233,8 @@ final class PipelineSession<Q extends MessageLite, R extends MessageLite> implem
 
         private final long id;
         private final long deadlineNanos;
+        private final long sizeBytes;
+        private final AtomicBoolean isCounted = new AtomicBoolean();
         private final int number = arrived++;
         private volatile @Nullable Future<?> operation;
         private volatile MemoryAccount.@Nullable Reservation kept;
@@ -237,7 +245,8 @@ final class PipelineSession<Q extends MessageLite, R extends MessageLite> implem
         /** Why the operation last found no room. */
         private volatile @Nullable Status overload;
 
-        Slot(long id, long deadlineNanos) {
+        Slot(long id, long deadlineNanos, long requestBytes) {
+            this.sizeBytes = SLOT_BYTES + COPIES * requestBytes;
             this.id = id;
             this.deadlineNanos = deadlineNanos;
         }
@@ -257,6 +266,7 @@ final class PipelineSession<Q extends MessageLite, R extends MessageLite> implem
             }
             if (overload != null) {
                 postponed.remove(this);
+                waiting.release(isCounted.getAndSet(false) ? sizeBytes : 0);
             }
         }
 
@@ -295,7 +305,7 @@ final class PipelineSession<Q extends MessageLite, R extends MessageLite> implem
 
         private void done(R whole) {
             long bytes = whole.getSerializedSize();
-            if (bytes > ByteBudget.SMALL_BYTES && hasItsShare() && postpone(NO_ROOM)) {
+            if (bytes > ByteBudget.SMALL_BYTES && overload == null && hasItsShare() && postpone(NO_ROOM)) {
                 return;
             }
             if (room.tryTakeAnswer(bytes)) {
@@ -311,12 +321,22 @@ final class PipelineSession<Q extends MessageLite, R extends MessageLite> implem
             }
         }
 
-        /** False for a write, or near the deadline. The operation is forgotten, because it still holds its result. */
+        /**
+         * False for a write, near the deadline, or if too many reads wait. The operation is forgotten, because it still
+         * holds its result.
+         */
         private boolean postpone(Status why) {
             operation = null;
             overload = why;
             return repeat != null
+                    && (isCounted.get() || count())
                     && postponed.add(this, deadlineNanos - rpcs.clock().monotonicNanos());
+        }
+
+        private boolean count() {
+            boolean hasRoom = waiting.tryTake(sizeBytes);
+            isCounted.set(hasRoom);
+            return hasRoom;
         }
 
         @Override

@@ -14,10 +14,17 @@ import java.util.function.Supplier;
  *
  * @param memory counts large operations until they are answered, so that further ones wait with their clients
  * @param room for the answers that their clients have not read
+ * @param postponed for the requests of reads that wait for room
  * @param loop gives the event loop of the calling thread
  * @param timers lets reads without room wait
  */
-public record Pipelines(Rpcs rpcs, ClientMemory memory, ByteBudget room, Supplier<Executor> loop, Scheduler timers) {
+public record Pipelines(
+        Rpcs rpcs,
+        ClientMemory memory,
+        ByteBudget room,
+        ByteBudget postponed,
+        Supplier<Executor> loop,
+        Scheduler timers) {
 
     public <Q extends MessageLite, R extends MessageLite> ServerCallHandler<Q, R> handler(
             PipelineProtocol<Q, R> protocol) {

@@ -86,6 +86,19 @@ class BatchingApiTest implements ClientApi {
     }
 
     @Test
+    void aBatchThatAsksForMoreThanFitsIsNotCalledOverloaded() {
+        Operation<PlainValues> get = new Operation.Read(Key.of("k"), Consistency.ONE, 0);
+        var batch = api.execute(CONTEXT, new BatchOperation.GetMany(List.of(get, get), 10_000));
+        ContextToken large = new ContextToken("c".repeat(20_000));
+        started.get(0).complete(new Result.NotApplied<>(new Failure(Failure.Reason.OVERLOADED, "No room.")));
+        started.get(1).complete(new Result.Done<>(new PlainValues(List.of(), List.of(), large, List.of(), List.of())));
+
+        assertThat(batch.toCompletableFuture().join().orElseThrow())
+                .extracting(result -> ((Result.Failed<?>) result).failure().reason())
+                .containsOnly(Failure.Reason.ANSWER_TOO_LARGE);
+    }
+
+    @Test
     void theSetsOfACombinationTakeRoomByTheirKeys() {
         var read = new Operation.ReadContent(new Operation.Read(Key.of("k".repeat(44)), Consistency.ONE, 0));
         var sets = Collections.nCopies(100, new BatchOperation.Operand(read, false));

@@ -47,6 +47,7 @@ public final class Served implements AutoCloseable {
                                     rpcs,
                                     new ClientMemory(1 << 20, 1 << 20),
                                     room,
+                                    new ByteBudget(1 << 20),
                                     () -> Runnable::run,
                                     new SimulatedTime(1)),
                             requestIds))

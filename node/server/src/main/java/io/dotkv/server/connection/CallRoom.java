@@ -57,6 +57,11 @@ public final class CallRoom {
                 connection.loop());
     }
 
+    /** Gives back what is reserved. The call goes on. */
+    public void giveBack() {
+        reservation.release();
+    }
+
     /** The client has to send the request, or to read an answer of so many bytes. */
     public void awaitClient(long answerBytes) {
         awaitsClient = true;

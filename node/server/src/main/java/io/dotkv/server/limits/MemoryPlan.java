@@ -183,6 +183,11 @@ public record MemoryPlan(long limit, long heap, long blockCache, long memtables,
         return heap / 20;
     }
 
+    /** Of the heap: the reads of pipelines that wait for room. */
+    public long postponedReadBytes() {
+        return heap / 32;
+    }
+
     /** Of the heap: large replies of all protocols, and what commands keep until they reply. */
     public long clientReplyBytes() {
         return heap / 8;
