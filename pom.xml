@@ -4,7 +4,7 @@
 
   <groupId>io.dotkv</groupId>
   <artifactId>dotkv</artifactId>
-  <version>1.4.0-SNAPSHOT</version>
+  <version>1.5.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>DotKV</name>
   <description>A leaderless, replicated, partitioned key-value database</description>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.dotkv</groupId>
     <artifactId>dotkv</artifactId>
-    <version>1.4.0-SNAPSHOT</version>
+    <version>1.5.0-SNAPSHOT</version>
   </parent>
   <artifactId>gossip-service</artifactId>
   <description>The broadcast protocol, GossipService</description>

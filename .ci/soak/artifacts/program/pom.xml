@@ -21,7 +21,7 @@
     <dependency>
       <groupId>io.dotkv</groupId>
       <artifactId>client</artifactId>
-      <version>1.4.0-SNAPSHOT</version>
+      <version>1.5.0-SNAPSHOT</version>
     </dependency>
   </dependencies>
 

@@ -37,7 +37,7 @@
     <dependency>
       <groupId>io.dotkv</groupId>
       <artifactId>testkit</artifactId>
-      <version>1.4.0-SNAPSHOT</version>
+      <version>1.5.0-SNAPSHOT</version>
       <scope>test</scope>
     </dependency>
     <dependency>

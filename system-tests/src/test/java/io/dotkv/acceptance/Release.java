@@ -19,8 +19,6 @@ record Release(String commit) {
 
     static final String SINCE_FIFTH = "io.dotkv.acceptance.Release#sinceFifth";
 
-    static final String SINCE_SIXTH = "io.dotkv.acceptance.Release#sinceSixth";
-
     static final String LAST = "io.dotkv.acceptance.Release#lastOrAll";
 
     private static final Path FOLDER = Path.of("releases");
@@ -45,9 +43,14 @@ record Release(String commit) {
         return all().stream().skip(4).toList();
     }
 
-    /** Those that have the folders of a home that was killed with tentative programs. */
-    static List<Release> sinceSixth() {
-        return all().stream().skip(5).toList();
+    /** The only one that has the folders of a home that was killed with tentative programs. */
+    static Release sixth() {
+        return all().get(5);
+    }
+
+    /** Those that have the folders of nodes that were killed with undecided batches. */
+    static List<Release> sinceSeventh() {
+        return all().stream().skip(6).toList();
     }
 
     /** Whether its transcripts import and check files of Redis. */

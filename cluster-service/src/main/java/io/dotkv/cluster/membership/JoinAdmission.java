@@ -20,6 +20,8 @@ import java.util.Optional;
  * checks refuse a node by throwing {@link PeerRefusedException}. Used by one thread.
  */
 public final class JoinAdmission {
+    private static final int FIRST_FORMAT_WITH_RULES = 7;
+
     private final MemberTable table;
     private final long longestDoubtNanos;
     /**
@@ -45,30 +47,21 @@ public final class JoinAdmission {
         checkRival(theirs);
         checkDeparted(theirs.sender());
         checkFormat(theirs.sender());
-        checkBatches(theirs.sender());
-    }
-
-    /** Refuses a node that would switch batches off, and would copy partitions without their terms. */
-    private void checkBatches(Member sender) {
-        if (!Feature.BATCHES.isIn(sender.format()) && table.allHave(Feature.BATCHES)) {
-            throw new PeerRefusedException(
-                    Reason.DEPARTED,
-                    "the cluster commits commands in batches, which the release of node " + sender.node()
-                            + " does not know. Upgrade that node");
-        }
     }
 
     /**
      * Refuses a node whose release is too old for this build. The reason is {@code DEPARTED}, because an old node stops
      * when it gets that reason. Nobody is refused until all members have been upgraded, because the old members may go
-     * on serving while this node waits for their upgrade. A cluster with rules of partitioning has no such members.
+     * on serving while this node waits for their upgrade. But a node that does not know the rules of partitioning is
+     * no member of a cluster that has some.
      */
     private void checkFormat(Member sender) {
         wasUpgraded = wasUpgraded || table.isUpgraded();
-        boolean hasRules = table.state()
-                .filter(state -> !state.layout().ruleState().equals(RuleState.NONE))
-                .isPresent();
-        if (sender.isTooOld() && (wasUpgraded || hasRules)) {
+        boolean ignoresRules = sender.format() < FIRST_FORMAT_WITH_RULES
+                && table.state()
+                        .filter(state -> !state.layout().ruleState().equals(RuleState.NONE))
+                        .isPresent();
+        if (sender.isTooOld() && (wasUpgraded || ignoresRules)) {
             throw new PeerRefusedException(
                     Reason.DEPARTED,
                     "the cluster runs format " + Feature.OLDEST_FORMAT + " or later, and node " + sender.node()

@@ -8,7 +8,6 @@ import io.dotkv.cluster.api.layout.Regions;
 import io.dotkv.cluster.api.state.ClusterState;
 import io.dotkv.cluster.api.state.DepartedMember;
 import io.dotkv.cluster.api.state.RegisteredMember;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.NodeId;
 import java.util.Collection;
 import java.util.List;
@@ -133,15 +132,6 @@ public final class MemberTable {
                 && agreement.nodes().stream()
                         .allMatch(node ->
                                 get(node).filter(member -> !member.isTooOld()).isPresent());
-    }
-
-    /** Whether an agreed state is known, and all its members are known to have a feature. */
-    boolean allHave(Feature feature) {
-        return agreement != null
-                && agreement.nodes().stream()
-                        .allMatch(node -> get(node)
-                                .filter(member -> feature.isIn(member.format()))
-                                .isPresent());
     }
 
     /** The members of the agreed state that are known to run a release which is too old for this build. */

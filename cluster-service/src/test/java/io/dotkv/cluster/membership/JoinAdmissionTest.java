@@ -33,20 +33,6 @@ class JoinAdmissionTest {
     }
 
     @Test
-    void aClusterThatCommitsInBatchesAdmitsNoNodeWithoutThem() {
-        table.put(member("a", Feature.CURRENT_FORMAT));
-        table.learn(Agreement.of(States.formedBy("a", "c")));
-        assertThatCode(() -> admit(member("c", 7)))
-                .as("a member of unknown format")
-                .doesNotThrowAnyException();
-
-        table.put(member("c", Feature.CURRENT_FORMAT));
-
-        admit(member("b", Feature.CURRENT_FORMAT));
-        assertThatThrownBy(() -> admit(member("b", 7))).hasMessageContaining("Upgrade that node");
-    }
-
-    @Test
     void aMixedClusterAdmitsTheLastReleaseAndNoOlderOne() {
         table.put(member("a", Feature.CURRENT_FORMAT));
         table.put(member("c", Feature.OLDEST_FORMAT));
@@ -86,13 +72,13 @@ class JoinAdmissionTest {
     }
 
     @Test
-    void aClusterWithRulesAdmitsNoOlderReleaseWhileAMemberIsUnknown() {
+    void aClusterWithRulesRefusesOnlyReleasesWithoutRulesWhileAMemberIsUnknown() {
         var begun = (StateChange.Outcome.Changed)
                 new RuleChange.Begin(2, PartitionRule.KEY, PartitionRule.SLOT).apply(States.formedBy("a", "c"));
         table.put(member("a", Feature.CURRENT_FORMAT));
         table.learn(Agreement.of(begun.state()));
         admit(member("b", Feature.CURRENT_FORMAT));
-        assertThatThrownBy(() -> admit(member("b", Feature.OLDEST_FORMAT - 1)))
-                .hasMessageContaining("Upgrade that node");
+        assertThatCode(() -> admit(member("c", 7))).as("a member of 1.3.0").doesNotThrowAnyException();
+        assertThatThrownBy(() -> admit(member("b", 6))).hasMessageContaining("Upgrade that node");
     }
 }

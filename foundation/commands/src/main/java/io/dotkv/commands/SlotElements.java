@@ -12,7 +12,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -105,20 +104,9 @@ public final class SlotElements {
         return taken;
     }
 
-    /**
-     * Removes elements from one end, and skips the elements that are already marked as removed in the slot's edit. That
-     * is how a blocking pop passes over the elements that other clients have claimed.
-     */
+    /** Removes elements from one end. */
     public List<Element> pop(boolean isLast, long most) {
-        Iterable<Element> walk = walk(Range.ALL, isLast, 0);
-        SequencedMap<Bytes, Edit.Change> gone = slot.edit().elements();
-        List<Element> popped = take(
-                gone.isEmpty()
-                        ? walk
-                        : () -> StreamSupport.stream(walk.spliterator(), false)
-                                .filter(each -> !gone.containsKey(each.name()))
-                                .iterator(),
-                most);
+        List<Element> popped = take(walk(Range.ALL, isLast, 0), most);
         popped.forEach(this::remove);
         return popped;
     }

@@ -15,9 +15,8 @@ import java.util.List;
  * @param digest a hash of what the client has asked for; 0 if there is none
  * @param isKept whether all replicas keep its leaves beyond their expiry while those of another attempt live
  * @param amounts what it has added to counters
- * @param isPreferred whether its additions count before those of other attempts. That is set for a command that a home
- *     has repeated, because a reset may take this attempt away before the first one arrives from the former home. Other
- *     replicas recognise such a repeat by it
+ * @param isPreferred whether its additions count before those of other attempts. Only attempts from the formats 7 and 8
+ *     have it, where it marks a command that a home has repeated. All replicas must cancel the same attempt
  */
 public record AttemptFacts(
         HybridTime rank, int steps, int shape, int digest, boolean isKept, List<Amount> amounts, boolean isPreferred) {

@@ -1,7 +1,6 @@
 package io.dotkv.launcher.node;
 
 import io.dotkv.kernel.DatabaseKeys;
-import io.dotkv.kernel.Feature;
 import io.dotkv.net.HostPort;
 import io.dotkv.redis.blocking.PendingPops;
 import io.dotkv.redis.blocking.UnconfirmedPops;
@@ -109,7 +108,7 @@ final class RedisServices {
         this.pending = new PendingPops(
                 layer,
                 unchecked,
-                new PendingPops.Members(settings.name(), layer::view, () -> layer.supports(Feature.BATCHES)),
+                new PendingPops.Members(settings.name(), layer::view),
                 ports.scheduler(),
                 ports.random());
         this.unconfirmed = choice.redelivering().isEmpty()

@@ -102,7 +102,6 @@ public final class SimulatedRedis implements AutoCloseable {
     private final List<UnconfirmedPops> unconfirmed = new ArrayList<>();
     private final List<PendingPops> pending = new ArrayList<>();
     private final Set<String> dead = new HashSet<>();
-    private boolean isUpgraded = true;
     private boolean losesNextAnswer;
     private int commits;
     private boolean areBusesStalled;
@@ -266,11 +265,6 @@ public final class SimulatedRedis implements AutoCloseable {
         var _ = startPendingPops(node, nodes.get(node).databases());
     }
 
-    /** From now on, blocking pops work as they do beside a member of the last release. */
-    public void popAsInAMixedCluster() {
-        isUpgraded = false;
-    }
-
     /** The next operation with commands runs, and has an unknown outcome. */
     public void loseNextAnswerOfCommands() {
         losesNextAnswer = true;
@@ -278,9 +272,7 @@ public final class SimulatedRedis implements AutoCloseable {
 
     private PendingPops startPendingPops(int node, Databases databases) {
         PendingPops.Members members = new PendingPops.Members(
-                new NodeId(NAMES.get(node)),
-                () -> replicas.layer(node).view().map(this::withoutDead),
-                () -> isUpgraded);
+                new NodeId(NAMES.get(node)), () -> replicas.layer(node).view().map(this::withoutDead));
         PendingPops pops =
                 new PendingPops(replicas.layer(node), databases, members, time, new SeededRandom(pending.size()));
         pops.start();

@@ -5,7 +5,6 @@ import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.LatchRequest;
-import io.dotkv.commands.verbs.Claim;
 import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.storage.api.Requests;
 import java.util.List;
@@ -195,10 +194,10 @@ public record RunCommands(
 
     @Override
     public boolean isFollowUp() {
-        return (holder != 0 || (requests.getFirst() instanceof Command first && Claim.isEndedBy(first)))
+        return holder != 0
                 && requests.stream()
                         .allMatch(request -> request instanceof Command command
-                                ? command.verb().equals(Verbs.REMOVE) || Claim.isEndedBy(command)
+                                ? command.verb().equals(Verbs.REMOVE)
                                 : LatchRequest.keepsOrReleases(request));
     }
 }

@@ -7,7 +7,6 @@ import io.dotkv.replication.coordinate.Copies;
 import io.dotkv.replication.coordinate.PendingSpread;
 import io.dotkv.replication.coordinate.RunningCoordination;
 import io.dotkv.replication.coordinate.SpreadRequest;
-import io.dotkv.storage.api.HomeEpoch;
 import io.dotkv.storage.api.PackedWrites;
 import io.dotkv.storage.api.StampedWrite;
 import java.util.List;
@@ -65,9 +64,7 @@ record BeyondBatch(TopologyTargets targets, long deadlineNanos, RunningCoordinat
                 write.requestId(),
                 deadlineNanos,
                 SpreadRequest.OnFailure.RESEND,
-                () -> "The command",
-                null,
-                HomeEpoch.NONE);
+                () -> "The command");
         return new PendingSpread(request, targets.topology(), owner, onEnd);
     }
 }

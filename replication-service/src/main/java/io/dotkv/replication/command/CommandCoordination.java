@@ -1,6 +1,5 @@
 package io.dotkv.replication.command;
 
-import com.google.common.collect.Iterables;
 import io.dotkv.commands.Allowance;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
@@ -27,10 +26,8 @@ import io.dotkv.storage.api.Requests.Execute.Mode;
 import io.dotkv.storage.api.Requests.Execute.Option;
 import io.dotkv.storage.api.Requests.Execute.Retries;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -82,11 +79,6 @@ final class CommandCoordination {
      * later commands on its key must not overtake it.
      */
     private final List<Key> keysOfLong = new ArrayList<>(0);
-
-    /** The commands whose replies count only if the other changes of their call do. */
-    private final List<Dependent> dependents = new ArrayList<>(0);
-
-    private record Dependent(int index, boolean hasChanged, int callFrom, int callEnd) {}
 
     private final long heldUntilNanos;
     private final long beginsUntilNanos;
@@ -198,11 +190,6 @@ final class CommandCoordination {
                     results.add(take(call.from() + at, call.node(), executions.get(at), delivery, effects));
                 }
                 route.ran(executions.size());
-                if (executions.size() > 1
-                        && !call.mode().epoch().isNone()
-                        && !call.mode().isBatched()) {
-                    noteDependents(call.from(), executions);
-                }
                 if (delivery == CommandPath.Delivery.PACKED) {
                     packSpreads(effects);
                 }
@@ -212,41 +199,6 @@ final class CommandCoordination {
             case Outcome.Unknown<List<Execution>> _ -> lost(call);
         };
         return then == CommandRoute.Next.AFTER_PAUSE && !beginsNoMore ? List.of(pause()) : step(effects, nowNanos);
-    }
-
-    private void noteDependents(int from, List<Execution> executions) {
-        Set<Key> changed = new LinkedHashSet<>();
-        for (int at = 0; at < executions.size(); at++) {
-            Key key = commands.get(from + at).key();
-            boolean hasChanged = executions.get(at).hasWritten();
-            if (commands.get(from + at) instanceof Command command
-                    && command.readsOldValue()
-                    && (executions.get(at).unconfirmed() != null || changed.contains(key))) {
-                dependents.add(new Dependent(from + at, hasChanged, from, from + executions.size()));
-            }
-            if (hasChanged) {
-                changed.add(key);
-            }
-        }
-    }
-
-    private void failDependents() {
-        if (dependents.isEmpty() || !Iterables.any(results, Result.Unknown.class::isInstance)) {
-            return;
-        }
-        for (Dependent each : dependents) {
-            if (results.get(each.index) instanceof Result.Done
-                    && Iterables.any(results.subList(each.callFrom, each.callEnd), Result.Unknown.class::isInstance)) {
-                results.set(
-                        each.index,
-                        each.hasChanged
-                                ? unknown(each.index, SeenWrites.TROUBLE)
-                                : new Result.NotApplied<>(new Failure(
-                                        Failure.Reason.REFUSED_BY_REPLICAS,
-                                        subjectOf(commands.get(each.index)) + " was not done (" + SeenWrites.TROUBLE
-                                                + ").")));
-            }
-        }
     }
 
     /**
@@ -380,6 +332,13 @@ final class CommandCoordination {
                 return pause();
             }
             fail(tooFew, 0);
+        } else if (hasEpochs
+                && route.doubtful() > 0
+                && !sequence.isStaged()
+                && !sequence.operation().mayBeRetry()) {
+            // The lost call had no epoch, and so no receipt. A batch recognises only the retries of clients.
+            trouble = "its partition has got further replicas before it was answered";
+            fail(notDone(), 0);
         } else if (node != null) {
             return needsCatchUp(partition, node, command)
                     ? new CommandEffect.CatchUp(node, command.key(), idToAskFor(command))
@@ -388,7 +347,7 @@ final class CommandCoordination {
             trouble = "its replicas have not agreed on a home that this node reaches";
             return new CommandEffect.AwaitHome(partition);
         } else if (home != null && route.mayHaveRunBeside(home) && !mayRepeat(command)) {
-            trouble = "its home was replaced before it had answered";
+            trouble = "another replica than its home has not answered";
             fail(notDone(), 0);
         } else if (isBetterBegunElsewhere(partition, originOf(command), home)) {
             Objects.requireNonNull(sequence.operation().staged()).giveUp(Objects.requireNonNull(originOf(command)));
@@ -520,7 +479,7 @@ final class CommandCoordination {
             KeyRequest command = commands.get(end);
             if (followsLong(command)
                     || (!targets.isSingleNode() && !goesAtOnceTo(node, epoch, command))
-                    || (isBatched(epoch)
+                    || (!epoch.isNone()
                             && !sequence.isStaged()
                             && command instanceof Command
                             && !targets.haveSameReplicas(first, targets.partitionOf(command.key())))) {
@@ -550,7 +509,7 @@ final class CommandCoordination {
 
     private CommandEffect.Execute execute(NodeId node, int count, boolean hasAsked, HomeEpoch epoch) {
         sent = count;
-        boolean isBatched = isBatched(epoch);
+        boolean isBatched = !epoch.isNone();
         Retries retries =
                 isBatched && !sequence.isStaged() && !sequence.operation().mayBeRetry()
                         ? Retries.NONE
@@ -564,11 +523,6 @@ final class CommandCoordination {
                 .withIf(hasAsked, Option.HAS_ASKED)
                 .withIf(!route.knowsExpiry(node) && !targets.isSingleNode(), Option.MAY_LACK_EXPIRY);
         return new CommandEffect.Execute(node, results.size(), count, mode);
-    }
-
-    /** A command that may have run outside of a batch is repeated by its write id. */
-    private boolean isBatched(HomeEpoch epoch) {
-        return !epoch.isNone() && targets.usesBatches() && (route.doubtful() == 0 || sequence.isStaged());
     }
 
     private HomeEpoch epochOf(KeyRequest request) {
@@ -637,7 +591,7 @@ final class CommandCoordination {
                 yield new Result.Done<>(executed(execution, 0));
             }
             case NONE -> new Result.Done<>(executed(execution, 1));
-            case BATCH, EARLY, PACKED, EACH -> {
+            case BATCH, PACKED, EACH -> {
                 int copies = delivery == CommandPath.Delivery.BATCH
                         ? targets.copiesOfBatch(
                                 targets.partitionOf(commands.get(index).key()))
@@ -688,7 +642,6 @@ final class CommandCoordination {
     private List<CommandEffect> answerIfComplete(List<CommandEffect> effects) {
         if (beginsNoMore && spreading == 0 && !isAnswered) {
             isAnswered = true;
-            failDependents();
             effects.add(new CommandEffect.Answer(List.copyOf(results)));
         }
         return effects;

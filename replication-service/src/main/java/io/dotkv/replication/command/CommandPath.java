@@ -10,7 +10,6 @@ import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.api.StagedWrites;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.storage.api.HomeEpoch;
-import io.dotkv.storage.api.Requests;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -60,8 +59,6 @@ sealed interface CommandPath {
         BATCH,
         /** The changes are sent nowhere, because the cluster has one node. */
         NONE,
-        /** An {@link EarlySpread} sends the only change while this node's replica makes it durable. */
-        EARLY,
         /** Each replica gets all changes in one call, once they are durable. */
         PACKED,
         /** Each change is sent by itself, once it is durable. */
@@ -140,22 +137,13 @@ sealed interface CommandPath {
         return new Direct(Objects.requireNonNull(epoch));
     }
 
-    /**
-     * Chooses the delivery for one call. The changes of a pipeline are never sent early. They wait until their replica
-     * has made them durable, so that a crash leaves no later command without an earlier one.
-     */
     static Delivery deliveryOf(CommandSequence sequence, CommandEffect.Execute call, CommandTargets targets) {
-        RunCommands operation = sequence.operation();
         if (sequence.isStaged()) {
             return Delivery.AT_COMMIT;
         } else if (call.mode().isBatched()) {
             return Delivery.BATCH;
         } else if (targets.isSingleNode()) {
             return Delivery.NONE;
-        } else if (operation.requests().size() == 1
-                && operation.holder() == 0
-                && call.mode().retries() == Requests.Execute.Retries.NONE) {
-            return Delivery.EARLY;
         }
         return targets.packsChanges() ? Delivery.PACKED : Delivery.EACH;
     }

@@ -140,7 +140,7 @@ public final class CommandRequests {
         }
         TopologyTargets targets = new TopologyTargets(topology, level, lag, homes);
         PartitionId partition = keys.isEmpty() ? new PartitionId(0) : topology.partitionOf(keys.getFirst());
-        if (!targets.usesBatches() || !targets.hasEpochs(partition) || targets.needsMoreThanBatch(partition)) {
+        if (!targets.hasEpochs(partition) || targets.needsMoreThanBatch(partition)) {
             return Optional.empty();
         }
         ProgramTicket ticket = new ProgramTicket(

@@ -80,11 +80,6 @@ interface CommandTargets {
         return hasEpochs(partition, request) ? epochOf(partition) : HomeEpoch.NONE;
     }
 
-    /** Whether homes commit their commands in batches. */
-    default boolean usesBatches() {
-        return false;
-    }
-
     /** Whether the commands of two partitions can be in one batch. */
     default boolean haveSameReplicas(PartitionId some, PartitionId other) {
         return true;

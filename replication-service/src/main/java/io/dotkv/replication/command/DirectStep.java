@@ -60,7 +60,7 @@ final class DirectStep extends Timers.Alarm {
             return otherwise.run(new CommandSequence(operation, 1));
         }
         Topology topology = targets.topology();
-        boolean isBatched = !epoch.isNone() && targets.usesBatches();
+        boolean isBatched = !epoch.isNone();
         DirectStep step = new DirectStep(operation, topology.all().getFirst(), port, otherwise);
         step.own.execute(
                 new Requests.Execute(
@@ -78,7 +78,6 @@ final class DirectStep extends Timers.Alarm {
                                 .withIf(targets.isLocal(), Option.LOCAL)
                                 .withIf(!targets.isSingleNode(), Option.MAY_LACK_EXPIRY),
                         operation.deadlineNanos(),
-                        null,
                         null,
                         operation.maxReplyBytes()),
                 outcome -> step.confirm(outcome, epoch, targets));
@@ -134,10 +133,7 @@ final class DirectStep extends Timers.Alarm {
         }
         EpochCheck check = new EpochCheck(operation, targets);
         List<ProgramEpochs.Use> ofCall = targets.usesOf(operation.requests().subList(0, executions.size()), epoch);
-        check.confirmAfter(
-                SeenWrites.await(SeenWrites.of(operation.requests(), executions), own, targets, port, operation),
-                check.with(ofCall),
-                trouble -> answered(trouble == null ? outcome : Outcome.unknown(trouble)));
+        check.confirm(check.with(ofCall), trouble -> answered(trouble == null ? outcome : Outcome.unknown(trouble)));
     }
 
     /** Reserves memory for the reply of a single read, until the step ends. */

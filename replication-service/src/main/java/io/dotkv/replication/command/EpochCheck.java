@@ -5,7 +5,6 @@ import io.dotkv.replication.api.ProgramEpochs.Use;
 import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.epoch.EpochVerdict;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -50,17 +49,6 @@ record EpochCheck(RunCommands operation, TopologyTargets targets) {
                 program.broken();
             }
             taker.accept(verdict == EpochVerdict.COUNTS ? null : verdict.trouble());
-        });
-    }
-
-    /** Confirms epochs when a majority has the {@link SeenWrites} of a call. */
-    void confirmAfter(CompletionStage<Boolean> seen, List<Use> uses, Consumer<@Nullable String> taker) {
-        var _ = seen.thenAccept(isAtMajority -> {
-            if (isAtMajority) {
-                confirm(uses, taker);
-            } else {
-                taker.accept(SeenWrites.TROUBLE);
-            }
         });
     }
 }

@@ -27,14 +27,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 
 /**
- * Commits the writes that a program has made at one node. The replica that has staged the writes commits them in one
- * batch. If all have the same replicas, each other replica gets them in one call, and the committing replica makes
- * reads, writes and pulls of the changed rows wait until it is told that a second replica has them. Pulls and read
- * repairs could otherwise copy only some of the writes, and the rest would be lost if the committing replica lost its
- * disk.
+ * Commits the writes that a program has made at one node without an epoch. The replica that has staged them commits
+ * them at once. If all have the same replicas, each other replica gets them in one call, and the committing replica
+ * makes reads, writes and pulls of the changed rows wait until it is told that a second replica has them. Pulls and
+ * read repairs could otherwise copy only some of the writes, and the rest would be lost if the committing replica lost
+ * its disk.
  *
  * <p>The commit is sent again only after a refusal, and never after a lost answer. So no earlier call can still commit
  * the writes after a later call has reported them as not applied.
@@ -64,7 +63,6 @@ final class PartCommit extends RunningCoordination<Runnable> {
         this.heldUntilNanos = nowNanos + Math.min(HeldRequest.LONGEST_NANOS, (commit.deadlineNanos() - nowNanos) / 2);
         this.spread = new PackedSpread(
                 PackedWrites.joining(Lists.transform(writes, write -> new PackedWrites.Write(write.delta(), ""))),
-                program.epochOf(writes),
                 commit.level(),
                 commit.deadlineNanos(),
                 () -> SUBJECT,
@@ -114,7 +112,6 @@ final class PartCommit extends RunningCoordination<Runnable> {
                 ProgramId.of(first.delta()),
                 writes.size(),
                 spread.needsSecondReplica(topology),
-                spread.epoch(),
                 commit.deadlineNanos());
         origin.callHome(call, outcome -> {
             topology.saw(outcome);
@@ -147,39 +144,14 @@ final class PartCommit extends RunningCoordination<Runnable> {
                 origin.node(),
                 fence,
                 spread.needsSecondReplica(topology)
-                        ? new HoldingHome(origin, topology.placement())
+                        ? () -> origin.callHome(
+                                new HomeCall.Replicated(
+                                        topology.placement(), ProgramId.of(first.delta()), commit.deadlineNanos()),
+                                _ -> {})
                         : PackedSpread.Holder.NONE,
                 copies -> targets.homes()
                         .confirmWrite(
                                 copies, commit.epochs().uses(), commit.deadlineNanos(), () -> SUBJECT, this::answer));
-    }
-
-    private final class HoldingHome implements PackedSpread.Holder {
-        private final ReplicaClient home;
-        private final long placement;
-
-        HoldingHome(ReplicaClient home, long placement) {
-            this.home = home;
-            this.placement = placement;
-        }
-
-        @Override
-        public void replicated() {
-            home.callHome(
-                    new HomeCall.Replicated(placement, ProgramId.of(first.delta()), commit.deadlineNanos()), _ -> {});
-        }
-
-        @Override
-        public void beforeSplit(Consumer<Boolean> taker) {
-            if (spread.epoch().isNone()) {
-                taker.accept(true);
-            } else {
-                home.callHome(
-                        new HomeCall.Decide(
-                                placement, ProgramId.of(first.delta()), HomeCall.Decision.KEEP, commit.deadlineNanos()),
-                        isFinal -> taker.accept(isFinal.equals(Outcome.done(true))));
-            }
-        }
     }
 
     private void askAgainOr(Failure otherwise) {

@@ -1,6 +1,5 @@
 package io.dotkv.replication.command;
 
-import com.google.common.collect.ImmutableSetMultimap;
 import com.google.common.collect.Iterables;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
@@ -16,7 +15,6 @@ import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.api.StagedWrites;
 import io.dotkv.replication.commit.ReceiptSearch;
-import io.dotkv.replication.coordinate.Copies;
 import io.dotkv.replication.coordinate.ExpiryCatchUp;
 import io.dotkv.replication.coordinate.KeyCatchUp;
 import io.dotkv.replication.coordinate.PackedSpread;
@@ -32,7 +30,6 @@ import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.CallReceipt;
 import io.dotkv.storage.api.CallTicket;
 import io.dotkv.storage.api.Execution;
-import io.dotkv.storage.api.HomeEpoch;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PackedWrites;
 import io.dotkv.storage.api.ReceiptReplies;
@@ -49,7 +46,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,7 +63,6 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
     /** A home that hangs is replaced within a second after its call is overdue. These looks notice that sooner. */
     private static final long QUICK_LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(15);
 
-    private final CommandSequence sequence;
     private final RunCommands operation;
     private final CommandCoordination coordination;
     private final StrayLatches strays;
@@ -80,20 +75,13 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
      */
     private volatile TopologyTargets targets;
 
-    private volatile @Nullable EarlySpread early;
     /** Whether the answer to the last call has come from its receipt, which has no deltas to send. */
     private volatile boolean isFromReceipt;
 
     private final EpochCheck epochs;
 
-    /** The spreads of this call begin before the next call does. */
-    private volatile @Nullable AnsweredCall lastAnswered;
-
-    /**
-     * The epochs of the writes whose answers were lost, by the replica that has got them. That replica answers a retry
-     * with the reply that it has computed in those epochs.
-     */
-    private volatile ImmutableSetMultimap<NodeId, Use> lostUses = ImmutableSetMultimap.of();
+    /** Whether the last answered call was batched. Its spreads begin before the next call does. */
+    private volatile boolean wasBatched;
 
     private long countedBytes = CommandCoordination.CALL_BYTES;
 
@@ -114,7 +102,6 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
             CommandSequence sequence, TopologyTargets targets, long sizeBytes, RequestPorts port, StrayLatches strays) {
         super("coordinate commands", port);
         this.strays = strays;
-        this.sequence = sequence;
         this.operation = sequence.operation();
         this.targets = targets;
         this.epochs = new EpochCheck(operation, targets);
@@ -306,9 +293,6 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
                 operation.instantMillis(),
                 call.mode(),
                 operation.deadlineNanos(),
-                CommandPath.deliveryOf(sequence, call, targets) == CommandPath.Delivery.EARLY
-                        ? staged -> spreadEarly(call, staged)
-                        : null,
                 ticket,
                 maxReplyBytes(call));
         if (operation.holder() != 0 && !targets.isSingleNode()) {
@@ -317,11 +301,6 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
         Awaited answer = await(replica, ticket != null, () -> lost(call, request, Outcome.unknown("it is silent")));
         replica.execute(request, outcome -> {
             topology.saw(outcome);
-            EarlySpread sending = early;
-            if (sending != null) {
-                sending.originAnswered(outcome);
-            }
-
             if (!awaited.compareAndSet(answer, null)) {
                 return;
             } else if (outcome instanceof Outcome.Unknown) {
@@ -383,22 +362,10 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
 
     private List<CommandEffect> failed(
             CommandEffect.Execute call, Requests.Execute request, Outcome<List<Execution>> outcome) {
-        HomeEpoch epoch = call.mode().epoch();
-        if (!epoch.isNone()) {
+        if (!call.mode().epoch().isNone() && outcome instanceof Outcome.Refused<List<Execution>>(Refusal refusal)) {
             PartitionId partition =
                     targets.partitionOf(request.requests().getFirst().key());
-            if (!(outcome instanceof Outcome.Refused<List<Execution>>(Refusal refusal))) {
-                lostUses = ImmutableSetMultimap.<NodeId, Use>builder()
-                        .putAll(lostUses)
-                        .putAll(
-                                call.node(),
-                                targets.usesOf(
-                                        request.requests().stream()
-                                                .filter(KeyRequest::writes)
-                                                .toList(),
-                                        epoch))
-                        .build();
-            } else if (refusal.cause() == Refusal.Cause.MAY_LACK_ELEMENTS) {
+            if (refusal.cause() == Refusal.Cause.MAY_LACK_ELEMENTS) {
                 targets.homes().doubt(partition);
             } else if (refusal.reason() != Refusal.Reason.OVERLOADED && refusal.cause() == Refusal.Cause.NONE) {
                 targets.homes().refresh(partition);
@@ -407,59 +374,23 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
         return coordination.executed(call, outcome, port.clock().monotonicNanos());
     }
 
-    /**
-     * Takes the answer to a call once it is known whether its epochs count, and whether a majority has what it has
-     * seen. Changes are sent on without that second wait, so that the writes of a busy key share their round trips.
-     */
+    /** Takes the answer to a call once it is known whether its epochs count. */
     private void confirm(CommandEffect.Execute call, List<? extends KeyRequest> ran, List<Execution> executions) {
-        boolean hasChanged = Iterables.any(executions, Execution::hasWritten);
-        List<Use> ofCall = targets.usesOf(ran, call.mode().epoch());
-        List<Use> uses = epochs.with(
-                hasChanged && lostUses.containsKey(call.node())
-                        ? Stream.concat(lostUses.get(call.node()).stream(), ofCall.stream())
-                                .toList()
-                        : ofCall);
-
-        CompletionStage<Boolean> seen = SeenWrites.await(
-                SeenWrites.of(ran, executions), targets.topology().replica(call.node()), targets, port, operation);
+        List<Use> uses = epochs.with(targets.usesOf(ran, call.mode().epoch()));
         Consumer<@Nullable String> taker = trouble -> {
-            lastAnswered = new AnsweredCall(call, targets, uses, seen);
+            wasBatched = call.mode().isBatched();
             long nowNanos = port.clock().monotonicNanos();
             ended(() -> trouble == null
                     ? coordination.executed(call, Outcome.done(executions), nowNanos)
                     : coordination.unconfirmed(executions, trouble, nowNanos));
         };
-        if (!Iterables.any(ran, Command.class::isInstance)) {
-            // A latch tells nothing about data.
+        // A latch tells nothing about data, and the commit of a batch shows that no other home had run commands.
+        if (!Iterables.any(ran, Command.class::isInstance)
+                || (call.mode().isBatched() && Iterables.any(executions, Execution::hasWritten))) {
             taker.accept(null);
-        } else if (hasChanged && call.mode().isBatched()) {
-            // The commit of the batch shows that no other home had run commands.
-            var _ = seen.thenAccept(isAtMajority -> taker.accept(isAtMajority ? null : SeenWrites.TROUBLE));
-        } else if (hasChanged && !sequence.isStaged()) {
-            epochs.confirm(uses, taker);
         } else {
-            epochs.confirmAfter(seen, uses, taker);
+            epochs.confirm(uses, taker);
         }
-    }
-
-    private HomeEpoch epochOf(int index) {
-        return Objects.requireNonNull(lastAnswered)
-                .epochOf(operation.requests().get(index).key());
-    }
-
-    /** Takes the end of a spread of the last answered call. */
-    private Consumer<Result<Integer>> confirming(
-            List<CommandEffect.Spread> changes, Function<Result<Integer>, List<CommandEffect>> event) {
-        AnsweredCall answered = Objects.requireNonNull(lastAnswered);
-        return copies -> answered.spread(
-                changes, copies, operation.deadlineNanos(), confirmed -> ended(() -> event.apply(confirmed)));
-    }
-
-    private void spreadEarly(CommandEffect.Execute call, Execution staged) {
-        EarlySpread sending = new EarlySpread(
-                call.node(), requestOf(call.from(), staged, call.mode().epoch()), targets.topology(), this);
-        early = sending;
-        sending.start();
     }
 
     private void releaseStrays(Requests.Execute request, NodeId node) {
@@ -589,20 +520,18 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
         ended(this::proceed);
     }
 
-    private SpreadRequest requestOf(int index, Execution execution, HomeEpoch epoch) {
+    private SpreadRequest requestOf(int index, Execution execution) {
         return new SpreadRequest(
                 new StampedWrite(Objects.requireNonNull(execution.delta()), 0, false),
                 operation.level(),
                 execution.requestId(),
                 operation.deadlineNanos(),
                 SpreadRequest.OnFailure.RESEND,
-                () -> CommandCoordination.subjectOf(operation.requests().get(index)),
-                null,
-                epoch);
+                () -> CommandCoordination.subjectOf(operation.requests().get(index)));
     }
 
     private void spread(CommandEffect.Spread change) {
-        if (Objects.requireNonNull(lastAnswered).call().mode().isBatched()) {
+        if (wasBatched) {
             Execution execution = change.execution();
             var _ = new BeyondBatch(
                             targets.under(Objects.requireNonNull(port.topology().get())),
@@ -615,20 +544,13 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
                     .thenAccept(copies -> ended(() -> coordination.spread(change, copies)));
             return;
         }
-        Consumer<Result<Integer>> counted = confirming(List.of(change), copies -> coordination.spread(change, copies));
-        Consumer<Result<Copies>> onEnd =
-                copies -> counted.accept(copies.map(each -> each.replicas().size()));
-        EarlySpread sending = early;
-        if (sending != null) {
-            sending.whenEnded(onEnd);
-        } else {
-            new PendingSpread(
-                            requestOf(change.index(), change.execution(), epochOf(change.index())),
-                            targets.topology(),
-                            this,
-                            onEnd)
-                    .startDurable(change.origin(), change.execution().fence());
-        }
+        new PendingSpread(
+                        requestOf(change.index(), change.execution()),
+                        targets.topology(),
+                        this,
+                        copies -> ended(() -> coordination.spread(
+                                change, copies.map(each -> each.replicas().size()))))
+                .startDurable(change.origin(), change.execution().fence());
     }
 
     private void spread(CommandEffect.SpreadAll all) {
@@ -642,7 +564,6 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
         }
         new PackedSpread(
                         PackedWrites.joining(writes),
-                        epochOf(first.index()),
                         operation.level(),
                         operation.deadlineNanos(),
                         () -> "The command",
@@ -652,6 +573,6 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
                         first.origin(),
                         fence,
                         PackedSpread.Holder.NONE,
-                        confirming(all.changes(), copies -> coordination.spread(all, copies)));
+                        copies -> ended(() -> coordination.spread(all, copies)));
     }
 }

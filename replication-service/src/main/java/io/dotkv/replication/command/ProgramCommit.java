@@ -68,7 +68,7 @@ final class ProgramCommit {
                 epochs.put(use.partition(), use.epoch());
             }
         }
-        boolean isBatch = targets.usesBatches() && !epochs.isEmpty();
+        boolean isBatch = !epochs.isEmpty();
         boolean hasOneHome =
                 parts.size() == 1 && epochs.size() == request.epochs().uses().size();
         for (ProgramTicket.Answered receipt : request.receipts()) {
@@ -106,19 +106,6 @@ final class ProgramCommit {
 
     TopologyTargets targets() {
         return targets;
-    }
-
-    /**
-     * The epoch with which the writes of a part are sent. It is none if their partitions have different ones, as just
-     * after a move, because a replica could take the epoch of one partition for an ended one of another.
-     */
-    HomeEpoch epochOf(List<StagedWrites.Write> part) {
-        List<ProgramEpochs.Use> uses = usesOf(part);
-        return !uses.isEmpty()
-                        && Iterables.all(
-                                uses, use -> use.epoch().equals(uses.getFirst().epoch()))
-                ? uses.getFirst().epoch()
-                : HomeEpoch.NONE;
     }
 
     private List<ProgramEpochs.Use> usesOf(List<StagedWrites.Write> part) {

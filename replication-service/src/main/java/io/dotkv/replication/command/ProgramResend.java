@@ -3,8 +3,6 @@ package io.dotkv.replication.command;
 import com.google.common.collect.Iterables;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.replication.api.Consistency;
-import io.dotkv.replication.epoch.TailSurvey;
-import io.dotkv.replication.epoch.TailSurvey.Finding;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.CommittedProgram;
@@ -12,15 +10,12 @@ import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PackedWrites;
-import io.dotkv.storage.api.ProgramId;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -29,10 +24,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * brought to a second replica. That happens after a restart, a cut, or the end of a coordinator. The storage makes
  * reads, writes and pulls of the changed rows wait until a second replica has them.
  *
- * <p>A tentative program is sent with its epoch. If no replica takes it, a {@link TailSurvey} decides whether it is
- * undone. A final program is sent without an epoch.
- *
- * <p>The rows of a final program are released without a second replica in two cases: no other node holds all its
+ * <p>The rows of a program are released without a second replica in two cases: no other node holds all its
  * partitions, so that none can take the program's writes in one call, or a replica refuses the writes for good. Pulls
  * then spread the writes partition by partition.
  *
@@ -47,15 +39,6 @@ public final class ProgramResend {
      * its keys would never be released.
      */
     private static final long MIB_NANOS = TimeUnit.SECONDS.toNanos(3);
-
-    /**
-     * A tentative program becomes final if the answers have not decided it for this time. The others may need this
-     * replica for their majority.
-     */
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
-
-    /** Since when the survey of each program has been open. */
-    private final Map<ProgramId, Long> openSinceNanos = new ConcurrentHashMap<>();
 
     private final Clock clock;
     private final AtomicBoolean isRunning = new AtomicBoolean();
@@ -73,9 +56,6 @@ public final class ProgramResend {
         own.callHome(new HomeCall.ListUnreplicated(topology.placement(), deadlineNanos()), outcome -> {
             List<CompletableFuture<Boolean>> sent = new ArrayList<>(0);
             if (outcome instanceof Outcome.Done<List<CommittedProgram>>(List<CommittedProgram> programs)) {
-                if (programs.isEmpty()) {
-                    openSinceNanos.clear();
-                }
                 programs.forEach(program -> sent.add(send(program, own, topology)));
             }
             var _ = CompletableFuture.allOf(sent.toArray(CompletableFuture<?>[]::new))
@@ -87,36 +67,12 @@ public final class ProgramResend {
         List<ReplicaClient> others = topology.sharedOrder(program.writes().keys(), Consistency.DEFAULT).stream()
                 .filter(replica -> !replica.isOwn())
                 .toList();
-        return mayRelease(program, others, topology).thenCompose(isReleased -> {
+        return mayRelease(program, others, topology).thenApply(isReleased -> {
             if (isReleased) {
                 own.callHome(new HomeCall.Replicated(topology.placement(), program.id(), deadlineNanos()), _ -> {});
             }
-            return isReleased || !program.isTentative()
-                    ? CompletableFuture.completedFuture(isReleased)
-                    : new TailSurvey(program, topology, this::deadlineNanos)
-                            .run()
-                            .thenCompose(found -> decide(program, found, own, topology));
+            return isReleased;
         });
-    }
-
-    private CompletionStage<Boolean> decide(
-            CommittedProgram program, Finding found, ReplicaClient own, Topology topology) {
-        long nowNanos = clock.monotonicNanos();
-        if (found.isAnswered()
-                && found.decision() == HomeCall.Decision.KEEP
-                && nowNanos - openSinceNanos.computeIfAbsent(program.id(), _ -> nowNanos) < PATIENCE_NANOS) {
-            return CompletableFuture.completedFuture(false);
-        }
-        openSinceNanos.remove(program.id());
-        if (!found.isAnswered()) {
-            return CompletableFuture.completedFuture(false);
-        }
-        return own.storage()
-                .call(new HomeCall.Decide(
-                        topology.placement(), program.id(), found.decision(), found.rows(), deadlineNanos()))
-                .thenCompose(isFinal -> isFinal.equals(Outcome.done(true))
-                        ? send(program.asFinal(), own, topology)
-                        : CompletableFuture.completedFuture(false));
     }
 
     private CompletableFuture<Boolean> mayRelease(
@@ -126,10 +82,7 @@ public final class ProgramResend {
         }
         PackedWrites writes = program.writes();
         Requests.ApplyAll call = new Requests.ApplyAll(
-                topology.placement(),
-                writes,
-                deadlineNanos() + MIB_NANOS * (writes.weightBytes() >> 20),
-                program.epoch());
+                topology.placement(), writes, deadlineNanos() + MIB_NANOS * (writes.weightBytes() >> 20));
         CompletableFuture<Boolean> mayRelease = new CompletableFuture<>();
         CompletionStage<Boolean> isHopeless = CompletableFuture.completedFuture(others.isEmpty());
         for (ReplicaClient other : Iterables.filter(others, ReplicaClient::responds)) {
@@ -142,7 +95,7 @@ public final class ProgramResend {
             });
             isHopeless = isHopeless.thenCombine(answer, (before, outcome) -> before || isRetired(outcome));
         }
-        var _ = isHopeless.thenAccept(isSo -> mayRelease.complete(isSo && !program.isTentative()));
+        var _ = isHopeless.thenAccept(mayRelease::complete);
         return mayRelease;
     }
 

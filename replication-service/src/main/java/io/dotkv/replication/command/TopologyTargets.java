@@ -5,7 +5,6 @@ import io.dotkv.cluster.api.layout.Placement;
 import io.dotkv.cluster.api.layout.Regions;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.KeyRequest;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
@@ -174,11 +173,6 @@ record TopologyTargets(Topology topology, Consistency level, LagCheck lag, Homes
     }
 
     @Override
-    public boolean usesBatches() {
-        return topology.supports(Feature.BATCHES);
-    }
-
-    @Override
     public boolean haveSameReplicas(PartitionId some, PartitionId other) {
         return hasCommonHome() || topology.ranked(some, level).containsAll(topology.ranked(other, level));
     }
@@ -234,7 +228,7 @@ record TopologyTargets(Topology topology, Consistency level, LagCheck lag, Homes
                 ? null
                 : new CommandPath.Place(
                         node,
-                        usesBatches() && hasEpochs(partition)
+                        hasEpochs(partition)
                                 ? ImmutableSet.copyOf(topology.ranked(partition, level))
                                 : ImmutableSet.of());
     }

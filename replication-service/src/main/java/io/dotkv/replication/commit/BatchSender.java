@@ -1,6 +1,5 @@
 package io.dotkv.replication.commit;
 
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.replication.commit.BatchFlight.Phase;
 import io.dotkv.replication.coordinate.RequestPorts;
@@ -84,13 +83,11 @@ public final class BatchSender {
     }
 
     /** Called several times a second on the scheduler of the layer, and when the storage is assigned. */
-    public void tick(Topology topology) {
-        if (topology.supports(Feature.BATCHES)) {
-            if (isTaking.compareAndSet(false, true)) {
-                take();
-            }
-            recoveries.tick(this::isUnderWay);
+    public void tick() {
+        if (isTaking.compareAndSet(false, true)) {
+            take();
         }
+        recoveries.tick(this::isUnderWay);
     }
 
     private synchronized boolean isUnderWay(BatchId id) {

@@ -7,7 +7,6 @@ import com.google.common.collect.Table;
 import com.google.common.collect.TreeBasedTable;
 import io.dotkv.cluster.api.layout.Placement;
 import io.dotkv.cluster.api.state.ClusterState;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.ports.Scheduler;
@@ -53,8 +52,7 @@ public final class ShrinkRecoveries {
     public Set<PartitionId> pending(Topology topology) {
         ClusterState state = topology.agreement().state();
         SortedMap<String, List<PartitionId>> due = new TreeMap<>();
-        for (PartitionId partition :
-                state.layout().which(each -> each.isMoving() && topology.supports(Feature.BATCHES))) {
+        for (PartitionId partition : state.layout().which(Placement::isMoving)) {
             Placement placement = topology.layout().placementOf(partition);
             state.regions().groups(placement.current()).forEach((region, present) -> {
                 int staying = state.regions().within(placement.next(), region).length;

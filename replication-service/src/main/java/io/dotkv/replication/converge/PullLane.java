@@ -1,6 +1,5 @@
 package io.dotkv.replication.converge;
 
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.ReplicationPorts;
@@ -185,7 +184,7 @@ final class PullLane {
                 current.placement(),
                 number.getAsInt(),
                 part.partitions(),
-                current.supports(Feature.BATCHES) ? current.all().getFirst().timeOfClocks(wallMillis) : wallMillis);
+                current.all().getFirst().timeOfClocks(wallMillis));
     }
 
     /**

@@ -7,7 +7,6 @@ import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.StagedWrites;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
-import io.dotkv.storage.api.HomeEpoch;
 import io.dotkv.storage.api.PackedWrites;
 import io.dotkv.storage.api.StampedWrite;
 import java.util.ArrayList;
@@ -35,7 +34,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record PackedSpread(
         PackedWrites writes,
-        HomeEpoch epoch,
         Consistency level,
         long deadlineNanos,
         Supplier<String> subject,
@@ -45,15 +43,10 @@ public record PackedSpread(
     /** The replica that holds the writes back until a second one has all of them. */
     public interface Holder {
         /** For writes that are not held back. */
-        Holder NONE = new Holder() {};
+        Holder NONE = () -> {};
 
         /** The replicas of the home have reached the level. */
-        default void replicated() {}
-
-        /** Finds out whether the writes may be sent one by one, because the layout has lost its home. */
-        default void beforeSplit(Consumer<Boolean> taker) {
-            taker.accept(true);
-        }
+        void replicated();
     }
 
     /**
@@ -108,18 +101,11 @@ public record PackedSpread(
                                         ? count
                                         : Math.min(count, copies.replicas().size()))));
                     } else if (!isPackedUnder(newest)) {
-                        home.beforeSplit(maySplit -> {
-                            if (maySplit) {
-                                spreadEach(
-                                        writes.all(), topology, single -> single.startDurable(origin, fence), least -> {
-                                            if (least instanceof Result.Done) {
-                                                home.replicated();
-                                            }
-                                            onEnd.accept(least);
-                                        });
-                            } else {
-                                onEnd.accept(result.map(_ -> 0));
+                        spreadEach(writes.all(), topology, single -> single.startDurable(origin, fence), least -> {
+                            if (least instanceof Result.Done) {
+                                home.replicated();
                             }
+                            onEnd.accept(least);
                         });
                     } else {
                         onEnd.accept(result.map(_ -> 0));
@@ -142,7 +128,7 @@ public record PackedSpread(
         CompletionStage<Result<Integer>> all = Result.done(Integer.MAX_VALUE);
         for (List<PackedWrites.Write> some : byReplicas.sequencedValues()) {
             CompletableFuture<Result<Integer>> ended = new CompletableFuture<>();
-            new PackedSpread(new PackedWrites(some), epoch, level, deadlineNanos, subject, owner)
+            new PackedSpread(new PackedWrites(some), level, deadlineNanos, subject, owner)
                     .start(topology, origin, fence, Holder.NONE, ended::complete);
             all = all.thenCombine(ended, PackedSpread::least);
         }
@@ -186,7 +172,6 @@ public record PackedSpread(
                 deadlineNanos,
                 SpreadRequest.OnFailure.RESEND,
                 subject,
-                packed,
-                epoch);
+                packed);
     }
 }

@@ -2,7 +2,6 @@ package io.dotkv.replication.coordinate;
 
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.DotSet;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.NodeId;
@@ -141,7 +140,7 @@ public final class PendingRead extends RunningCoordination<ReadEffect> {
     protected void carryOut(ReadEffect effect) {
         switch (effect) {
             case ReadEffect.Ask(int replica) ->
-                replicas[replica].read(requestTo(replicas[replica]), outcome -> answered(replica, outcome));
+                replicas[replica].read(request(), outcome -> answered(replica, outcome));
             case ReadEffect.Answer(Row row, List<NodeId> answeredBy) ->
                 reply(result, new Result.Done<>(new JoinedRow(row, answeredBy)), 0);
             case ReadEffect.Fail(Failure failure) ->
@@ -166,7 +165,7 @@ public final class PendingRead extends RunningCoordination<ReadEffect> {
                     told instanceof Outcome.Done<List<PartitionClock>>(List<PartitionClock> clocks) && !clocks.isEmpty()
                             ? clocks.getFirst().clock()
                             : DotSet.EMPTY;
-            replica.read(requestTo(replica), afterwards -> {
+            replica.read(request(), afterwards -> {
                 decide(() -> coordination.verified(clock, afterwards));
                 closed();
             });
@@ -190,10 +189,7 @@ public final class PendingRead extends RunningCoordination<ReadEffect> {
         });
     }
 
-    /** A storage of an earlier format has no batches, and would not understand a packed read that may be stale. */
-    private Requests.Read requestTo(ReplicaClient replica) {
-        boolean isMarked = mayBeStale
-                && (topology.supports(Feature.BATCHES) || replica.storage().isInProcess());
-        return new Requests.Read(topology.placement(), key, deadlineNanos, held, isLocal, isMarked);
+    private Requests.Read request() {
+        return new Requests.Read(topology.placement(), key, deadlineNanos, held, isLocal, mayBeStale);
     }
 }

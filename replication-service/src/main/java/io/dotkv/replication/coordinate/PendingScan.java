@@ -3,7 +3,6 @@ package io.dotkv.replication.coordinate;
 import com.google.common.collect.ImmutableSet;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.PartitionId;
@@ -337,7 +336,7 @@ public final class PendingScan extends RunningCoordination<ScanEffect> {
     }
 
     private boolean hasHome(Key key) {
-        return topology.supports(Feature.BATCHES) && topology.hasEpochs(topology.partitionOf(key), scan.level());
+        return topology.hasEpochs(topology.partitionOf(key), scan.level());
     }
 
     private synchronized boolean holdString(long bytes) {

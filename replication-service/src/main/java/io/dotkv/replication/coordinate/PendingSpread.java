@@ -11,7 +11,6 @@ import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PackedWrites;
-import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.WriteId;
 import java.util.List;
@@ -56,7 +55,6 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
     private volatile @Nullable Result<Copies> failure;
     private volatile @Nullable PendingSpread next;
     private volatile boolean isGivenUp;
-    private volatile boolean hasEpochEnded;
 
     /** @param onEnd is told once, on any thread */
     PendingSpread(
@@ -138,14 +136,6 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
         decide(() -> spread.start(origin, reachable));
     }
 
-    /**
-     * Begins the spread before the delta is durable at its origin. The caller must call {@link #originAnswered} once.
-     */
-    public void startStaged(NodeId origin) {
-        opened();
-        start(indexOf(origin), targets.candidates().reachable());
-    }
-
     /** Begins the spread of a delta that the replicas of the commands' region get in a batch. */
     public void startFar() {
         startWithout(replica -> replica.region().equals(topology().region()));
@@ -165,24 +155,12 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
                 confirmed, topology().agreement().state().version(), false)));
     }
 
-    public void originAnswered(NodeId origin, Outcome<Confirmation> outcome) {
-        applied(indexOf(origin), outcome);
-    }
-
-    private int indexOf(NodeId node) {
-        return targets.candidates().nodes().indexOf(node);
-    }
-
     /** Begins the spread when the delta is durable at its origin, which has confirmed it with this fence. */
     public void startDurable(NodeId origin, long fence) {
         decide(() -> spread.startDurable(origin, fence));
     }
 
     void applied(int replica, Outcome<Confirmation> outcome) {
-        if (outcome instanceof Outcome.Refused<Confirmation>(Refusal refusal)
-                && refusal.cause() == Refusal.Cause.EPOCH_ENDED) {
-            hasEpochEnded = true;
-        }
         targets.topology().saw(outcome);
         decide(() -> spread.applied(replica, outcome));
         closed();
@@ -229,14 +207,14 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
             client.apply(callOf(delta), outcome -> applied(replica, outcome));
         } else {
             client.applyAll(
-                    new Requests.ApplyAll(targets.topology().placement(), packed, untilNanos, request.epoch()),
+                    new Requests.ApplyAll(targets.topology().placement(), packed, untilNanos),
                     outcome -> applied(replica, outcome));
         }
     }
 
     private Requests.Apply callOf(Delta delta) {
         String requestId = WriteId.toSend(request.requestId());
-        return new Requests.Apply(targets.topology().placement(), delta, requestId, untilNanos, request.epoch());
+        return new Requests.Apply(targets.topology().placement(), delta, requestId, untilNanos);
     }
 
     private void keep(int replica, Delta delta) {
@@ -265,7 +243,6 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
         if (result instanceof Result.Done
                 || !(resends() || targets.topology().isOutdated())
                 || isGivenUp
-                || hasEpochEnded
                 || port.admission().isClosed()
                 || request.deadlineNanos() - port.clock().monotonicNanos() <= 2 * pauseNanos) {
             onEnd.accept(result, this);

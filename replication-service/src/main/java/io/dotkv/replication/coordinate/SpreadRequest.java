@@ -1,7 +1,6 @@
 package io.dotkv.replication.coordinate;
 
 import io.dotkv.replication.api.Consistency;
-import io.dotkv.storage.api.HomeEpoch;
 import io.dotkv.storage.api.PackedWrites;
 import io.dotkv.storage.api.StampedWrite;
 import java.util.function.Supplier;
@@ -13,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * @param subject names the write in messages
  * @param packed the writes that go to the replicas of the home together, of which {@code write} is the first; null for
  *     one write
- * @param epoch in which a command has made the write; replicas refuse the write if that epoch has ended
  */
 public record SpreadRequest(
         StampedWrite write,
@@ -22,10 +20,9 @@ public record SpreadRequest(
         long deadlineNanos,
         OnFailure onFailure,
         Supplier<String> subject,
-        @Nullable PackedWrites packed,
-        HomeEpoch epoch) {
+        @Nullable PackedWrites packed) {
 
-    /** Of one write that no command has made. */
+    /** Of one write. */
     public SpreadRequest(
             StampedWrite write,
             Consistency level,
@@ -33,7 +30,7 @@ public record SpreadRequest(
             long deadlineNanos,
             OnFailure onFailure,
             Supplier<String> subject) {
-        this(write, level, requestId, deadlineNanos, onFailure, subject, null, HomeEpoch.NONE);
+        this(write, level, requestId, deadlineNanos, onFailure, subject, null);
     }
 
     /** What happens if too few replicas confirm the write. A newer layout always causes another round. */

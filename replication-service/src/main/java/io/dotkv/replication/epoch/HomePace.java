@@ -1,6 +1,5 @@
 package io.dotkv.replication.epoch;
 
-import io.dotkv.kernel.Feature;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.route.Topology;
 import java.util.concurrent.TimeUnit;
@@ -30,10 +29,6 @@ record HomePace(long spreadsFromNanos, long alignsFromNanos) {
     static HomePace of(HomeGroup group, @Nullable Long movedNanos, long nowNanos) {
         Topology topology = group.topology();
         boolean hasMoves = topology.agreement().state().layout().isMoving();
-        if (!topology.supports(Feature.BATCHES)) {
-            // Without batches, no takeover stops a program whose partitions have different epochs.
-            return new HomePace(nowNanos, nowNanos + (hasMoves ? CALM_NANOS : 0));
-        }
         long restNanos = movedNanos == null ? 0 : Math.max(0, REST_NANOS - (nowNanos - movedNanos));
         long calmNanos = nowNanos + (hasMoves ? CALM_NANOS : restNanos);
         if (!topology.homeOrder(Consistency.DEFAULT).isEmpty()) {

@@ -1,6 +1,5 @@
 package io.dotkv.replication.epoch;
 
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.HomeEpoch;
@@ -22,7 +21,6 @@ final class LeaseTable {
     private final AtomicLong polls = new AtomicLong();
     private final Map<Integer, HomeEpoch> latestByHome = new ConcurrentHashMap<>();
     private final Map<Integer, Long> risenNanosByHome = new ConcurrentHashMap<>();
-    private volatile long settleNanos;
     private volatile boolean outlastsMoves;
     private volatile long pollNanos;
     private volatile boolean isMoving;
@@ -82,7 +80,7 @@ final class LeaseTable {
      */
     HomeEpoch settledOf(int home, long nowNanos) {
         Long risenNanos = risenNanosByHome.get(home);
-        return risenNanos != null && nowNanos - risenNanos < settleNanos ? HomeEpoch.NONE : latestOf(home);
+        return risenNanos != null && nowNanos - risenNanos < SETTLE_NANOS ? HomeEpoch.NONE : latestOf(home);
     }
 
     /** When the last topology with moves was replaced; null if there was none. */
@@ -97,8 +95,7 @@ final class LeaseTable {
         }
         isMoving = topology.agreement().state().layout().isMoving();
         // The recovery of a home brings it all batches of its region, but a move can bring commands from another one.
-        outlastsMoves = topology.supports(Feature.BATCHES) && !topology.hasRegions();
-        settleNanos = topology.supports(Feature.BATCHES) ? SETTLE_NANOS : 0;
+        outlastsMoves = !topology.hasRegions();
         latestByHome.clear();
     }
 }

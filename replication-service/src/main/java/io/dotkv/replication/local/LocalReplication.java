@@ -8,7 +8,6 @@ import io.dotkv.commands.Executed;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.DotSet;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
@@ -241,12 +240,6 @@ public final class LocalReplication implements Replication, AutoCloseable {
 
     public LocalHome home() {
         return home;
-    }
-
-    /** Whether all members are known to have a feature. */
-    public boolean supports(Feature feature) {
-        Topology current = topology;
-        return current != null && current.supports(feature);
     }
 
     /** The newest view of the cluster that this layer has got. */

@@ -235,7 +235,7 @@ final class OwnStorage implements RowCheck.Mender {
                     boolean wasReady = assigned;
                     carryOut(bootstrap.assigned(outcome, nowNanos()));
                     if (assigned && !wasReady && topology != null) {
-                        batches.tick(topology);
+                        batches.tick();
                     }
                     if (assigned && !wasReady && !votes) {
                         // Pulls from before the boot do not count for a vote.
@@ -284,7 +284,7 @@ final class OwnStorage implements RowCheck.Mender {
         if (bootstrap.isAssigned()) {
             if (topology != null) {
                 programs.tick(topology);
-                batches.tick(topology);
+                batches.tick();
             }
             convergence.tick();
             repairer.tick();

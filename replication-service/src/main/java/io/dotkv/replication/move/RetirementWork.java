@@ -5,7 +5,6 @@ import io.dotkv.cluster.api.Cluster;
 import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.cluster.api.state.RetirementChange;
 import io.dotkv.kernel.Actor;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.ReplicationPorts;
@@ -164,7 +163,7 @@ public final class RetirementWork {
     private void afterBatches(RetirementDecision.Target target, List<ReplicaClient> replicas, Runnable next) {
         Actor first = target.first();
         askAll(
-                Objects.requireNonNull(topology).supports(Feature.BATCHES) ? replicas : List.of(),
+                replicas,
                 new BatchCall.ListHeld(nowNanos() + GIVE_UP_NANOS),
                 (_, held) -> held.stream()
                         .map(each -> each.header().id().origin())

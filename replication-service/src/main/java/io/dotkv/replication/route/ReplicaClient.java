@@ -10,11 +10,8 @@ import io.dotkv.storage.api.BatchCall;
 import io.dotkv.storage.api.CommandBatch;
 import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Execution;
-import io.dotkv.storage.api.HomeCall;
-import io.dotkv.storage.api.KeyDot;
 import io.dotkv.storage.api.MutationListener;
 import io.dotkv.storage.api.Outcome;
-import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
@@ -22,13 +19,10 @@ import io.dotkv.storage.api.StorageCall;
 import io.dotkv.storage.api.strict.PaxosCall;
 import io.dotkv.storage.api.strict.PaxosReply;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The storage of one member as requests use it, with its reachability and number of unanswered calls. The unanswered
@@ -65,7 +59,6 @@ public final class ReplicaClient {
     private final ReplicationSettings.Calls settings;
     private final AtomicInteger calls = new AtomicInteger();
     private final ByteBudget bytes;
-    private final ConfirmedWrites confirmed;
     private final AtomicLong appliesBegun = new AtomicLong();
     private final AtomicLong appliesEnded = new AtomicLong();
     private final AtomicLong promptedNanos = new AtomicLong(Long.MIN_VALUE);
@@ -81,13 +74,10 @@ public final class ReplicaClient {
     private volatile long changedNanos;
     private volatile int lookedState;
 
-    private @Nullable CompletableFuture<Outcome<List<PartitionClock>>> clocks;
-
     ReplicaClient(NodeId node, Storage storage, boolean own, ReplicationSettings.Calls settings) {
         this.node = node;
         this.storage = storage;
         this.own = own;
-        this.confirmed = new ConfirmedWrites(storage);
         this.settings = settings;
         this.bytes = new ByteBudget(settings.maxBytes());
     }
@@ -307,19 +297,6 @@ public final class ReplicaClient {
 
     public <R> void callHome(StorageCall.Timed<R> call, Consumer<Outcome<R>> taker) {
         send("execute", call, 0, taker);
-    }
-
-    /** Tells this home that a majority has these writes of its commands. */
-    public void confirmed(long placement, List<KeyDot> writes, long deadlineNanos) {
-        confirmed.tell(new HomeCall.Confirmed(placement, writes, false, deadlineNanos));
-    }
-
-    /** Reads the clocks of all partitions. Callers share the call that is under way, so the clocks can be a bit old. */
-    public synchronized CompletionStage<Outcome<List<PartitionClock>>> recentClocks() {
-        if (clocks == null || clocks.isDone()) {
-            clocks = storage.call(new Requests.Clocks(Set.of())).toCompletableFuture();
-        }
-        return clocks;
     }
 
     public void keepHint(Requests.KeepHint request, Consumer<Outcome<Long>> taker) {

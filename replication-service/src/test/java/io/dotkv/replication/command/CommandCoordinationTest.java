@@ -74,21 +74,22 @@ class CommandCoordinationTest {
     private final Set<NodeId> down = new HashSet<>();
     private final Set<NodeId> lagging = new HashSet<>();
     private final Set<NodeId> nameless = new HashSet<>();
+    private @Nullable NodeId home;
 
     private final CommandTargets targets = new CommandTargets() {
         @Override
         public boolean hasEpochs(PartitionId partition) {
-            return false;
+            return home != null;
         }
 
         @Override
-        public NodeId homeOf(PartitionId partition) {
-            throw new AssertionError("not fenced");
+        public @Nullable NodeId homeOf(PartitionId partition) {
+            return home;
         }
 
         @Override
         public HomeEpoch epochOf(PartitionId partition) {
-            throw new AssertionError("not fenced");
+            return HomeEpoch.NONE.next(1);
         }
 
         @Override
@@ -208,6 +209,29 @@ class CommandCoordinationTest {
 
         assertThat(run.proceed(targets, 0)).singleElement().isInstanceOf(Pause.class);
         assertThat(endings(run.expired())).isEqualTo("Unknown");
+    }
+
+    @Test
+    void aWriteThatWasLostWithoutAnEpochJoinsNoBatch() {
+        CommandCoordination run = lostAtA("incr a");
+        home = B;
+
+        assertThat(endings(run.proceed(targets, 0))).isEqualTo("Unknown");
+    }
+
+    @Test
+    void aRetryOfAClientAsksAgainIfTheReplyOfItsEarlierAttemptIsLost() {
+        home = A;
+        List<Command> incr = List.of(Command.of(Verbs.named("incr"), Key.of("a")));
+        RunCommands retry = new RunCommands(incr, Consistency.QUORUM, ID, 0, 0, null, true, true, DEADLINE, null, true);
+        CommandCoordination run = new CommandCoordination(new CommandSequence(retry, 1), targets, 0);
+        CatchUp search = new CatchUp(A, Key.of("a"), ID.toString());
+        Execute repeat = new Execute(C, 0, 1, mode(Retries.THIS_ONE));
+
+        assertThat(run.proceed(targets, 0)).containsExactly(search);
+        assertThat(run.caughtUp(A, new EarlierAttempt.At(C))).containsExactly(repeat);
+        assertThat(run.executed(repeat, LOST, 0)).singleElement().isInstanceOf(Pause.class);
+        assertThat(run.proceed(targets, 0)).containsExactly(search);
     }
 
     @Test

@@ -42,7 +42,7 @@ class ProgramResendTest {
         Dot dot = new Dot(new Actor(1, 1), 1);
         Leaf leaf = new Leaf(dot, Bytes.EMPTY, HybridTime.ofMillis(1), Bytes.wrap(new byte[4 << 20]));
         Delta delta = new Delta(Key.of("k"), List.of(leaf), DotSet.of(List.of(dot)), List.of(dot));
-        unreplicated.add(CommittedProgram.ofFinal(new PackedWrites(List.of(new PackedWrites.Write(delta, "")))));
+        unreplicated.add(new CommittedProgram(new PackedWrites(List.of(new PackedWrites.Write(delta, ""))), 0));
         Topology topology = new TopologyTracker(
                         Optional.of(new SlowReplica(new NodeId("a"))),
                         (_, member) -> Optional.of(new SlowReplica(member.node())),

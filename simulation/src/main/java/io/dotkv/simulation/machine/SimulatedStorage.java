@@ -73,13 +73,7 @@ final class SimulatedStorage implements Storage {
                         "commit",
                         it,
                         there -> new HomeCall.Commit(
-                                it.placement(),
-                                it.holder(),
-                                it.program(),
-                                it.writes(),
-                                it.holdsBack(),
-                                it.epoch(),
-                                there)));
+                                it.placement(), it.holder(), it.program(), it.writes(), it.holdsBack(), there)));
             // The storage answers the other calls to a home without checking their deadline, so that deadline need not
             // be converted to the storage's clock.
             case HomeCall.FindFewKeys it ->
@@ -182,7 +176,6 @@ final class SimulatedStorage implements Storage {
                         sent.instantMillis(),
                         sent.mode(),
                         there,
-                        null,
                         sent.ticket(),
                         sent.maxReplyBytes()));
     }

@@ -3,7 +3,6 @@ package io.dotkv.simulation.workload;
 import io.dotkv.bus.PeerBookmarks;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.trace.TraceContext;
 import io.dotkv.redis.Request;
@@ -171,7 +170,7 @@ final class RedisSessions {
             PendingPops pops = new PendingPops(
                     replication,
                     sessions.databases(),
-                    new PendingPops.Members(node.id(), replication::view, () -> replication.supports(Feature.BATCHES)),
+                    new PendingPops.Members(node.id(), replication::view),
                     node.endpoint().scheduler(),
                     ports.random());
             if (sweepsPops) {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A consumer group has acknowledged the entries up to 50. It delivers the entry 51 in a read whose answer is lost, and
- * the entry 52 in another one. Then the home of both reads is lost.
+ * the entry 52 in another one. Then the replica that has run both reads is lost.
  */
 @Tag("simulation")
 class LostDeliveryTest {
@@ -34,10 +34,61 @@ class LostDeliveryTest {
     @AutoClose
     private final SimulatedCluster cluster = SimulatedCluster.of(4);
 
+    private Consistency level = Consistency.QUORUM;
     private long runs;
+
+    /** @param other a replica that is left */
+    private record Loss(ScriptedNode lost, ScriptedNode other, CompletionStage<Result<List<Result<Executed>>>> first) {}
 
     @Test
     void theReaderGetsItsEntryFromTheNextHome() {
+        Loss loss = loseAnAnswer();
+
+        assertThat(ids(run(loss.other, ".xpending g - + 10"))).containsExactly("51-0", "52-0");
+        assertThat(ids(wordsOf(loss.first))).containsExactly("51-0");
+        assertThat(run(loss.other, ".xready g >")).containsExactly("0");
+    }
+
+    @Test
+    void withoutAnEpochTheNextReadDeliversTheEntryAgain() {
+        assertDeliveredAgain(loseADelivery().other);
+    }
+
+    @Test
+    void soDoesAReadAfterTheLostNodeWasRemoved() {
+        Loss loss = loseADelivery();
+        loss.other.remove(loss.lost);
+        cluster.heal();
+        cluster.settle();
+
+        assertDeliveredAgain(loss.other);
+    }
+
+    @Test
+    void aTrimUpToTheLowestPendingIdSparesTheEntry() {
+        Loss loss = loseADelivery();
+        run(loss.other, ".xtrim 0 minid 52");
+
+        assertDeliveredAgain(loss.other);
+    }
+
+    /** At {@code ONE}, the coordinator sends the changes of a read, so those of the first reach no other replica. */
+    private Loss loseADelivery() {
+        level = Consistency.ONE;
+        Loss loss = loseAnAnswer();
+        assertThat(ids(run(loss.other, ".xpending g - + 10"))).containsExactly("52-0");
+        return loss;
+    }
+
+    private void assertDeliveredAgain(ScriptedNode node) {
+        assertThat(run(node, ".xready g >")).containsExactly("1");
+        List<String> again = ids(run(node, ".xreadgroup g c > 100"));
+        assertThat(again).contains("51-0").doesNotContain("52-0").hasSizeLessThan(10);
+        again.forEach(id -> run(node, "xack g " + id));
+        assertThat(run(node, ".xready g >")).containsExactly("0");
+    }
+
+    private Loss loseAnAnswer() {
         cluster.commanded("k");
         cluster.pass(40 * SECOND);
         List<String> holders = cluster.holdersOf("k");
@@ -72,9 +123,7 @@ class LostDeliveryTest {
         lost.kill();
         cluster.disconnect(lost.name(), caller.name());
         cluster.pass(10 * SECOND);
-        assertThat(ids(run(other, ".xpending g - + 10"))).containsExactly("51-0", "52-0");
-        assertThat(ids(wordsOf(first))).containsExactly("51-0");
-        assertThat(run(other, ".xready g >")).containsExactly("0");
+        return new Loss(lost, other, first);
     }
 
     private static List<String> ids(List<String> words) {
@@ -98,7 +147,6 @@ class LostDeliveryTest {
                 Verbs.named(words[0]),
                 Key.of("k"),
                 Stream.of(words).skip(1).map(Bytes::utf8).toArray(Bytes[]::new));
-        return new RunCommands(
-                List.of(command), Consistency.QUORUM, new CommandId(++runs, 0), 0, false, node.deadlineNanos());
+        return new RunCommands(List.of(command), level, new CommandId(++runs, 0), 0, false, node.deadlineNanos());
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.NodeId;
+import io.dotkv.replication.api.Consistency;
 import io.dotkv.simulation.BatchFaults;
 import io.dotkv.simulation.SimulatedCluster;
 import io.dotkv.simulation.machine.FaultHooks;
@@ -121,6 +122,67 @@ class RepeatedCommandsTest {
         assertThat(answerOf(killHomeAfter("rpush k a", "rpush k b"))).isEqualTo(Reply.of(1));
         assertThat(PipelineAnswer.of(List.of(run("n3", "lrange k 0 -1"))).words())
                 .containsExactly("a", "b");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"n2, false", "n2, true", "n3, false"})
+    void noNumberIsGivenTwiceWhenAFirstAttemptReturnsWithItsNode(String home, boolean isScript) {
+        returnWithAFirstAttempt(home);
+        c.node("n2").machine().endpoint().scheduler().schedule(() -> losesPulls = false, 8 * SECOND);
+
+        for (int number = 2; number < 62; number++) {
+            Reply reply = isScript
+                    ? c.await(clientAt("n2").script(List.of("k"), keys -> ProgramClient.call(keys, List.of("incr k"))))
+                    : run("n2", "incr k");
+            assertThat(reply).isEqualTo(Reply.of(number));
+            c.pass(200 * MILLI);
+        }
+    }
+
+    @Test
+    void theKeyIsServedIfThatNodeFailsAgain() {
+        returnWithAFirstAttempt("n2");
+        c.node("n1").kill();
+        losesPulls = false;
+
+        assertThat(run("n2", "get k")).isEqualTo(Reply.text("1"));
+    }
+
+    @Test
+    void aLaterHomeCountsOnAlthoughItHasMissedAWriteThatTheRepeatHasSeen() {
+        losesPulls = true;
+        losesBatches = (_, to) -> to.equals("n3");
+        assertThat(run("n1", "incr k")).isEqualTo(Reply.of(1));
+        c.node("n1").kill();
+        endFaults();
+        losesNextAnswer = true;
+        assertThat(answerOf(begin("n2", "incr k"))).isEqualTo(Reply.of(2));
+        attractHomeTo("n3");
+
+        assertThat(run("n3", "incr k")).isEqualTo(Reply.of(3));
+    }
+
+    /** Only n1 has the first attempt of an increment. It is back, and has clients, but no pulls arrive yet. */
+    private void returnWithAFirstAttempt(String home) {
+        losesBatches = (from, _) -> from.equals("n1");
+        assertThat(answerOf(killHomeAfter("incr k", "get {k}other"))).isEqualTo(Reply.of(1));
+        endFaults();
+        attractHomeTo(home);
+        losesPulls = true;
+        c.node("n1").start();
+        for (int read = 0; read < 100; read++) {
+            var _ = begin("n1", "get k");
+            c.pass(50 * MILLI);
+        }
+    }
+
+    private void attractHomeTo(String node) {
+        for (int read = 0; read < 900; read++) {
+            run(node, "get {k}other");
+            c.pass(100 * MILLI);
+        }
+        assertThat(c.node(node).replication().home().current(Consistency.QUORUM))
+                .contains(new NodeId(node));
     }
 
     @ParameterizedTest

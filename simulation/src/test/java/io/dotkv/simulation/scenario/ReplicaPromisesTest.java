@@ -3,13 +3,6 @@ package io.dotkv.simulation.scenario;
 import static io.dotkv.simulation.SimulatedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.commands.Command;
-import io.dotkv.commands.CommandId;
-import io.dotkv.commands.verbs.Verbs;
-import io.dotkv.kernel.Bytes;
-import io.dotkv.kernel.Delta;
-import io.dotkv.kernel.DotSet;
-import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
@@ -17,14 +10,9 @@ import io.dotkv.simulation.TamperedStorage;
 import io.dotkv.storage.api.EpochRequest;
 import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.HomeEpoch;
-import io.dotkv.storage.api.HomePromise;
 import io.dotkv.storage.api.Outcome;
-import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
 import java.util.List;
-import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
@@ -76,57 +64,6 @@ class ReplicaPromisesTest {
             return real.call(
                     poll(new EpochRequest(partition, asked.action(), promisedAfter(real, look), asked.next())));
         });
-    }
-
-    /** Otherwise the next home would catch up without a delta that this replica confirms. */
-    @ParameterizedTest
-    @CsvSource({"proposer, false", "other, false", "proposer, true"})
-    void whoeverHearsOfAPromiseFindsTheEarlierDeltasInTheClock(String asker, boolean isPlanted) {
-        Storage replica = isPlanted ? reportingAtOnce() : real;
-        Delta delta = writeOnlyAtTheHome();
-        EpochRequest proposal = new EpochRequest(partition, EpochRequest.Action.PROMISE, first, first.next(2));
-        n3.machine().disk().slowDown(SECOND);
-
-        var confirmation = real.call(new Requests.Apply(c.layout().version(), delta, "", n3.deadlineNanos(), first));
-        c.pass(SECOND / 1000);
-        if (asker.equals("other")) {
-            var _ = replica.call(poll(proposal));
-        }
-        assertThat(promisedAfter(replica, asker.equals("other") ? look : proposal))
-                .isEqualTo(first.next(2));
-
-        DotSet clock = done(real.call(new Requests.Clocks(Set.of(partition))))
-                .getFirst()
-                .clock();
-        assertThat(clock.contains(delta.events().getFirst())).isEqualTo(!isPlanted);
-        assertThat(c.await(confirmation)).isInstanceOf(Outcome.Done.class);
-    }
-
-    private Storage reportingAtOnce() {
-        return new TamperedStorage(real).on(HomeCall.Poll.class, call -> {
-            var _ = real.call(call);
-            HomePromise promise = new HomePromise(
-                    HomePromise.Standing.READY,
-                    List.of(call.requests().getFirst().next()),
-                    HomeEpoch.NONE,
-                    false);
-            return CompletableFuture.completedFuture(
-                    Outcome.done(new HomeCall.PollAnswer(List.of(promise), List.of(), false, life)));
-        });
-    }
-
-    private Delta writeOnlyAtTheHome() {
-        ScriptedNode home = c.node("n1");
-        Requests.Execute call = new Requests.Execute(
-                c.layout().version(),
-                List.of(Command.of(Verbs.named("set"), Key.of("k"), Bytes.utf8("2"))),
-                new CommandId(1, 0),
-                0,
-                0,
-                new Requests.Execute.Mode(Requests.Execute.Retries.NONE, Requests.Execute.Durability.AT_ONCE).in(first),
-                home.deadlineNanos());
-        return Objects.requireNonNull(
-                done(home.machine().storage().call(call)).getFirst().delta());
     }
 
     private HomeEpoch promisedAfter(Storage replica, EpochRequest request) {

@@ -106,7 +106,7 @@ final class ModelProcess implements Clock, Scheduler {
     }
 
     private void tick() {
-        sender.tick(topology());
+        sender.tick();
         storage.pulls.tick();
         scheduler.schedule(this::tick, world.odds.nanosUpTo(500));
     }

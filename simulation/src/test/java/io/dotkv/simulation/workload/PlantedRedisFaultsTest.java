@@ -220,7 +220,6 @@ class PlantedRedisFaultsTest {
                                         call.instantMillis(),
                                         call.mode(),
                                         call.deadlineNanos(),
-                                        null,
                                         call.ticket())));
             }
         };

@@ -35,7 +35,6 @@ import io.dotkv.storage.api.BatchCall;
 import io.dotkv.storage.api.CommandBatch;
 import io.dotkv.storage.api.CommittedProgram;
 import io.dotkv.storage.api.HomeCall;
-import io.dotkv.storage.api.HomeEpoch;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PackedWrites;
 import io.dotkv.storage.api.Partitioning;
@@ -295,8 +294,7 @@ class RuleChangeTest {
         CommandBatch late = writeBeforeAChange();
         PackedWrites writes = new PackedWrites(late.writes());
         long placement = isPlanted ? c.layout().version() : late.placement();
-        recovered.add(CommittedProgram.decode(
-                new CommittedProgram(writes, HomeEpoch.NONE, placement, new TreeMap<>()).encode()));
+        recovered.add(CommittedProgram.decode(new CommittedProgram(writes, placement).encode()));
         assertBackOnlyIfPlanted();
     }
 

@@ -3,7 +3,6 @@ package io.dotkv.storage.api;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Delta;
-import io.dotkv.kernel.Dot;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,21 +16,13 @@ import org.jspecify.annotations.Nullable;
  *     {@link Confirmation#UNKNOWN_FENCE} while the change is only staged
  * @param undoBytes about how much memory the replica holds to undo the change, which it may have to do for a write of
  *     an atomic program; 0 if the change cannot be undone
- * @param unconfirmed the latest earlier write of the key, if a majority may lack that write or one before it. The reply
- *     must {@linkplain HomeCall.AwaitConfirmed wait} for them
  */
 public record Execution(
-        Reply reply,
-        Executed.Effect effect,
-        @Nullable Delta delta,
-        String requestId,
-        long fence,
-        long undoBytes,
-        @Nullable Dot unconfirmed) {
+        Reply reply, Executed.Effect effect, @Nullable Delta delta, String requestId, long fence, long undoBytes) {
 
     /** An execution that cannot be undone. */
     public Execution(Reply reply, Executed.Effect effect, @Nullable Delta delta, String requestId, long fence) {
-        this(reply, effect, delta, requestId, fence, 0, null);
+        this(reply, effect, delta, requestId, fence, 0);
     }
 
     public static Execution unchanged(Reply reply) {
@@ -59,19 +50,15 @@ public record Execution(
 
     @SuppressWarnings("ReferenceEquality")
     public Execution replying(Reply other) {
-        return other == reply ? this : new Execution(other, effect, delta, requestId, fence, undoBytes, unconfirmed);
+        return other == reply ? this : new Execution(other, effect, delta, requestId, fence, undoBytes);
     }
 
     public Execution undoable(long bytes) {
-        return new Execution(reply, effect, delta, requestId, fence, bytes, unconfirmed);
-    }
-
-    public Execution after(@Nullable Dot write) {
-        return write == null ? this : new Execution(reply, effect, delta, requestId, fence, undoBytes, write);
+        return new Execution(reply, effect, delta, requestId, fence, bytes);
     }
 
     public Execution durable(long fenceThen) {
-        return new Execution(reply, effect, delta, requestId, fenceThen, 0, unconfirmed);
+        return new Execution(reply, effect, delta, requestId, fenceThen, 0);
     }
 
     /** About how much memory the reply holds. */

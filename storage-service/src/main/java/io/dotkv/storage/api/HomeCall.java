@@ -1,16 +1,10 @@
 package io.dotkv.storage.api;
 
-import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
-import io.dotkv.kernel.Row;
-import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
-import java.util.SequencedMap;
 
 /**
- * A call about a home. Such a call runs no command: it ends an atomic program, tells which writes a majority has, or
- * helps to choose or move the home.
+ * A call about a home. Such a call runs no command: it ends an atomic program, or helps to choose or move the home.
  *
  * @param <R> what the storage answers
  */
@@ -20,7 +14,7 @@ public sealed interface HomeCall<R> extends StorageCall.Timed<R> {
 
     /**
      * Commits the {@linkplain Requests.Execute.Durability#UNDOABLE undoable} writes of an atomic program, all in one
-     * batch.
+     * batch of the engine. A program that has run in an epoch ends with a {@link BatchCall.CommitProgram} instead.
      *
      * @param writes how many writes the coordinator has seen. If the storage has a different number, it undoes the
      *     program
@@ -28,17 +22,8 @@ public sealed interface HomeCall<R> extends StorageCall.Timed<R> {
      *     writes and pulls of the changed rows wait, and feeds do not show the writes. A pull carries one partition at
      *     a time, and could give another replica only a part of the program. True if the level needs a second replica,
      *     and the coordinator can send it all writes in one call
-     * @param epoch that of the program, if any. Writes that are held back are then {@linkplain CommittedProgram
-     *     tentative}, and may be sent only together and with this epoch
      */
-    record Commit(
-            long placement,
-            long holder,
-            ProgramId program,
-            int writes,
-            boolean holdsBack,
-            HomeEpoch epoch,
-            long deadlineNanos)
+    record Commit(long placement, long holder, ProgramId program, int writes, boolean holdsBack, long deadlineNanos)
             implements HomeCall<Verdict> {}
 
     /** The answer to a {@link Commit}. */
@@ -60,51 +45,10 @@ public sealed interface HomeCall<R> extends StorageCall.Timed<R> {
     record ListUnreplicated(long placement, long deadlineNanos) implements HomeCall<List<CommittedProgram>> {}
 
     /**
-     * Decides on a tentative program. The answer is whether the program is durably final, so that its writes may be
-     * sent in any way.
-     *
-     * @param theirs for {@link Decision#ADOPT}, the rows of the program as the other replica exports them
+     * Asks whether a program is durably committed and still held back. A coordinator of format 8 does so before it
+     * sends the writes of a program with an epoch one by one.
      */
-    record Decide(
-            long placement, ProgramId program, Decision decision, SequencedMap<Key, Row> theirs, long deadlineNanos)
-            implements HomeCall<Boolean> {
-        public Decide(long placement, ProgramId program, Decision decision, long deadlineNanos) {
-            this(placement, program, decision, Collections.emptySortedMap(), deadlineNanos);
-        }
-    }
-
-    enum Decision {
-        /** The program becomes final. */
-        KEEP,
-        /** No other replica has the program, or will ever take it. */
-        UNDO,
-        /**
-         * Another replica has events of the program, and its rows count. They usually show the program. But this disk
-         * may be an older copy of one on which the program was undone.
-         */
-        ADOPT
-    }
-
-    /**
-     * Tells the home that a majority has these writes of commands. The answer is always true.
-     *
-     * @param withEarlier whether that also holds for all earlier writes of their keys
-     */
-    record Confirmed(long placement, List<KeyDot> writes, boolean withEarlier, long deadlineNanos)
-            implements HomeCall<Boolean> {}
-
-    /**
-     * Waits until these writes, and all earlier writes of their keys, are {@link Confirmed}. The answer is false if the
-     * home has stopped waiting for that.
-     */
-    record AwaitConfirmed(long placement, List<KeyDot> writes, long deadlineNanos) implements HomeCall<Boolean> {}
-
-    /**
-     * Asks for the deltas for which an {@link AwaitConfirmed} of this write waits, so that the caller can send them in
-     * place of their coordinators. The answer may have only some of them.
-     */
-    record FetchUnconfirmed(long placement, KeyDot write, long deadlineNanos)
-            implements HomeCall<Optional<PackedWrites>> {}
+    record Decide(long placement, ProgramId program, long deadlineNanos) implements HomeCall<Boolean> {}
 
     /**
      * Asks for how many nanoseconds no latch has expired in these partitions. The answer is 0 unless the storage still

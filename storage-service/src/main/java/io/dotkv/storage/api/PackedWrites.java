@@ -1,7 +1,6 @@
 package io.dotkv.storage.api;
 
 import com.google.common.collect.Lists;
-import com.google.common.collect.Maps;
 import com.google.common.primitives.Ints;
 import io.dotkv.kernel.AttemptFacts;
 import io.dotkv.kernel.Bytes;
@@ -23,7 +22,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -127,19 +125,6 @@ public final class PackedWrites {
             events.addAll(delta.events());
         }
         return new Delta(deltas.getFirst().key(), joined.leaves(), joined.context(), events);
-    }
-
-    /** For each row that the writes change, the join of its deltas. */
-    public SequencedMap<Key, Delta> byRow() {
-        LinkedHashMap<Key, List<Delta>> deltas = new LinkedHashMap<>();
-        writes.forEach(write -> collect(write.delta, deltas));
-        return new LinkedHashMap<>(Maps.transformValues(deltas, PackedWrites::joinRow));
-    }
-
-    private static void collect(Delta delta, Map<Key, List<Delta>> byRow) {
-        delta.parts().forEach(part -> collect(part, byRow));
-        delta.history().ifPresent(record -> collect(record, byRow));
-        byRow.computeIfAbsent(delta.key(), _ -> new ArrayList<>(1)).add(delta);
     }
 
     public List<Key> keys() {

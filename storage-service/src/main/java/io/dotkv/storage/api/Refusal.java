@@ -45,7 +45,7 @@ public record Refusal(Reason reason, long placement, String detail, Cause cause,
         TOO_MANY_REQUEST_IDS,
         /** {@code CHANGE_IMPOSSIBLE}: another write of the key has the same request id. */
         REQUEST_ID_REUSED,
-        /** {@code STALE_PLACEMENT}: the delta is of a home that was replaced. Sending it again does not help. */
+        /** {@code STALE_PLACEMENT}: the batch or delta is of a replaced home. Sending it again does not help. */
         EPOCH_ENDED,
         /** {@code STALE_PLACEMENT}: the layout may be the same, but the home of commands recovers or hands over. */
         HOME_NOT_READY,

@@ -21,7 +21,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -124,7 +123,8 @@ public final class Requests {
      *
      * @param requestId the id of the mutation that made the delta, or {@link WriteId#WITHOUT_NAME} if nobody retries
      *     that mutation; empty for a repair
-     * @param epoch in which a command has made the delta. The replica refuses the delta if that epoch has ended
+     * @param epoch in which a command has made the delta. The replica refuses the delta if that epoch has ended. Only
+     *     a node of format 8 sets it
      */
     public record Apply(long placement, Delta delta, String requestId, long deadlineNanos, HomeEpoch epoch)
             implements StorageCall.Timed<Confirmation> {
@@ -358,8 +358,6 @@ public final class Requests {
      * @param id the id of the first request; the following requests have the next ids
      * @param holder the program that acquires the latches of the keys; 0 for none
      * @param instantMillis the wall time at which the commands take place; 0 for the replica's present time
-     * @param onStaged is told of the change before the answer, if the change may be sent to other replicas before it is
-     *     durable here. Only for a single command at a storage {@linkplain Storage#isInProcess in this process}
      * @param ticket under which the batch of the call carries its replies; null if the answer cannot be lost
      * @param maxReplyBytes a command with a larger reply is refused, and none begins once the replies are so large
      */
@@ -371,7 +369,6 @@ public final class Requests {
             long instantMillis,
             Mode mode,
             long deadlineNanos,
-            @Nullable Consumer<Execution> onStaged,
             @Nullable CallTicket ticket,
             long maxReplyBytes)
             implements StorageCall.Timed<List<Execution>> {
@@ -384,7 +381,7 @@ public final class Requests {
                 long instantMillis,
                 Mode mode,
                 long deadlineNanos) {
-            this(placement, requests, id, holder, instantMillis, mode, deadlineNanos, null, null);
+            this(placement, requests, id, holder, instantMillis, mode, deadlineNanos, null);
         }
 
         public Execute(
@@ -395,9 +392,8 @@ public final class Requests {
                 long instantMillis,
                 Mode mode,
                 long deadlineNanos,
-                @Nullable Consumer<Execution> onStaged,
                 @Nullable CallTicket ticket) {
-            this(placement, requests, id, holder, instantMillis, mode, deadlineNanos, onStaged, ticket, Long.MAX_VALUE);
+            this(placement, requests, id, holder, instantMillis, mode, deadlineNanos, ticket, Long.MAX_VALUE);
         }
 
         /** A latch ends this long after its holder has last used or renewed it. */
@@ -454,6 +450,7 @@ public final class Requests {
             MAY_LACK_EXPIRY,
             /**
              * The home runs the commands only after its recovery, and commits their changes in a {@link CommandBatch}.
+             * A call with an epoch is refused without this option.
              */
             BATCHED,
 

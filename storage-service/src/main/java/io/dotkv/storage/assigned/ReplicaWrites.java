@@ -172,7 +172,6 @@ public final class ReplicaWrites {
         if (found.replica().replicatedWrites().applyWhole(delta, request.requestId()) < 0) {
             return Outcome.refused(found.state().retired());
         }
-        found.replica().retries().applied(delta, request.epoch());
         found.shard().observe(delta);
         return Outcome.done(found.replica());
     }
@@ -260,7 +259,7 @@ public final class ReplicaWrites {
             }
             if (rows.whole().isPresent()) {
                 programs.openAt(found.replica()).forEach(StagedProgram::holdUpCatchUp);
-                StagedProgram undecided = programs.undecidedAt(found.replica(), state::partitionOf);
+                StagedProgram undecided = programs.undecidedAt(found.replica());
                 return undecided == null
                         ? null
                         : undecided.beforeNextBatch(found.replica().holds());

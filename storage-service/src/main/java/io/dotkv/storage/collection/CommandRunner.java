@@ -12,7 +12,6 @@ import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
-import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
@@ -23,12 +22,10 @@ import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.types.LargeCollections;
 import io.dotkv.storage.api.Execution;
-import io.dotkv.storage.api.Ranking;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.WriteId;
 import io.dotkv.storage.api.engine.EngineException;
-import io.dotkv.storage.replica.retry.OwnAttempt;
 import io.dotkv.storage.replica.store.ExpiryIndex;
 import io.dotkv.storage.replica.store.NotServedException;
 import io.dotkv.storage.replica.write.HotRows;
@@ -91,11 +88,6 @@ public final class CommandRunner {
                 long wallMillis,
                 boolean mayAdd) {
             this(id, mode, own, time, nowMillis, wallMillis, mayAdd, null, Long.MAX_VALUE);
-        }
-
-        /** Whether a former home may have run the command, although a quorum knows nothing of that. */
-        boolean isRepeatedByHome() {
-            return mode.has(Requests.Execute.Option.HAS_ASKED) && !mode.epoch().isNone() && !mode.isBatched();
         }
 
         private Attempt atPresent() {
@@ -275,12 +267,7 @@ public final class CommandRunner {
                 return Execution.staged(
                         reply, Executed.Effect.NONE, pops.addTo(write).stage(requestId), requestId);
             } else if (changesNothing) {
-                return attempt.isRepeatedByHome()
-                                && !attempt.mode.isUndoable()
-                                && setsString(command)
-                                && !ports.history().keeps(key)
-                        ? stageEmptyAttempt(command, reply, attempt)
-                        : Execution.unchanged(reply);
+                return Execution.unchanged(reply);
             }
             return renewsTooLate(edit, state, attempt)
                     ? stage(command, attempt.atPresent(), keys)
@@ -296,25 +283,6 @@ public final class CommandRunner {
 
     private static boolean endsPop(Command command, Reply reply) {
         return PendingPop.isEndedBy(command) && !(reply instanceof Reply.Failed);
-    }
-
-    private static boolean setsString(Command command) {
-        return command.verb().name().equals("set") || command.verb().name().equals("setnx");
-    }
-
-    /**
-     * Notes a repeated {@code SET NX} that has lost, as an attempt whose value is gone. If the first attempt has won at
-     * the former home, the rules for retries then remove its value, which would be a lock without an owner.
-     */
-    private Execution stageEmptyAttempt(Command command, Reply reply, Attempt attempt) {
-        Key key = command.key();
-        Row row = ports.row(key);
-        Dot dot = ports.rows().next(attempt.own);
-        String requestId = requestIdOf(command, attempt);
-        Delta delta = new Delta(key, List.of(), DotSet.of(dot), List.of(dot))
-                .withAttempt(new OwnAttempt(Ranking.ASKED, 0, true, true).ofPut(attempt.time.get(), HybridTime.ZERO));
-        ports.rows().join(delta, row, WriteId.of(requestId, key));
-        return Execution.staged(reply, Executed.Effect.NONE, delta, requestId);
     }
 
     /**

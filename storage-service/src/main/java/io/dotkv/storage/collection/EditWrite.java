@@ -230,7 +230,6 @@ final class EditWrite {
         return new OwnAttempt(
                 attempt.mode().has(Requests.Execute.Option.HAS_ASKED) && !isPush ? Ranking.ASKED : Ranking.BY_REPLACED,
                 0,
-                !mayDiffer,
-                attempt.isRepeatedByHome());
+                !mayDiffer);
     }
 }

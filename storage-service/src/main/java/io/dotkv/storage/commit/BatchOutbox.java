@@ -33,7 +33,6 @@ final class BatchOutbox {
     private long fence;
     private @Nullable CompletableFuture<BatchCall.Work> taker;
     private boolean isRemote;
-    private boolean wasAsked;
     private long answeredNanos;
 
     BatchOutbox(Clock clock, Scheduler timer) {
@@ -46,7 +45,6 @@ final class BatchOutbox {
         dismiss();
         synchronized (this) {
             taker = next;
-            wasAsked = true;
             isRemote = call.isRemote();
         }
         deliver(false);
@@ -66,11 +64,6 @@ final class BatchOutbox {
         if (former != null) {
             former.complete(new BatchCall.Work(List.of(), List.of(), 0, ImmutableSortedMap.of()));
         }
-    }
-
-    /** Whether the node has ever asked for work. */
-    synchronized boolean wasAsked() {
-        return wasAsked;
     }
 
     /** Whether the node is another process, and has stopped taking work. */

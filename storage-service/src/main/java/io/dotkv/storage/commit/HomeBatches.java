@@ -129,10 +129,7 @@ public final class HomeBatches {
                     && isHome(state, replica, request.expected())
                     && !isOpen(state, replica)) {
                 wanted.put(request.partition(), replica.epochs().promised());
-                // Beside a node of an earlier release, nobody takes batches, and no program needs a term.
-                if (outbox.wasAsked()) {
-                    ports.programs().openAt(replica).forEach(this::givesWay);
-                }
+                ports.programs().openAt(replica).forEach(this::givesWay);
             }
         }
         outbox.open(wanted);

@@ -1,54 +1,47 @@
 package io.dotkv.storage.hold;
 
 import io.dotkv.commands.Command;
-import io.dotkv.commands.verbs.Claim;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.ElementRows;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers whether an access to a key may go on, or what it waits for. Four kinds of holders can be in its way:
+ * Answers whether an access to a key may go on, or what it waits for. Three kinds of holders can be in its way:
  *
  * <ul>
  *   <li>a <i>latch</i> of another script or transaction;
- *   <li>a <i>claim</i> of a blocking pop on some elements;
- *   <li>an <i>undecided</i> atomic program, which has written the key and may still be undone, because it is not
- *       committed or only tentative;
- *   <li>an <i>unreplicated</i> atomic program, which is final, but which no second replica is known to have.
+ *   <li>an <i>undecided</i> atomic program, which has written the key and may still be undone;
+ *   <li>an <i>unreplicated</i> atomic program, which is committed, but which no second replica is known to have.
  * </ul>
  *
  * <p>In the table, the rows in capitals are the constants of {@link Access}. An <i>undoable write</i> is a writing
- * command of an atomic program. The <i>end of a claim</i> is the command that removes or frees the claimed elements.
- * The last two rows are the background jobs that ask {@link #mayRewrite} and {@link #mayExpire}.
+ * command of an atomic program. The last two rows are the background jobs that ask {@link #mayRewrite} and
+ * {@link #mayExpire}.
  *
  * <pre>
- *                     latch     claim     undecided  unreplicated
- * reading command     waits     waits(1)  waits(2)   goes
- * writing command     waits     waits(1)  waits      waits
- * undoable write      waits     waits     waits(2)   waits
- * end of a claim      goes      goes      waits      waits
- * QUICK_READ          waits     waits     waits      goes
- * EVICTION            waits     waits     waits      waits
- * PUT                 goes      goes      waits(5)   waits
- * UPDATE              goes      goes      waits      waits
- * DELTA               goes      goes      waits      goes
- * FAR_DELTA           waits(3)  goes      waits      goes
- * EXPORT              goes      goes      waits(4)   waits(4)
- * rewrite by a sweep  goes      goes      waits      goes
- * expiry              waits     goes      waits      goes
+ *                     latch     undecided  unreplicated
+ * reading command     waits     waits(1)   goes
+ * writing command     waits     waits      waits
+ * undoable write      waits     waits(1)   waits
+ * QUICK_READ          waits     waits      goes
+ * EVICTION            waits     waits      waits
+ * PUT                 goes      waits(4)   waits
+ * UPDATE              goes      waits      waits
+ * DELTA               goes      waits      goes
+ * FAR_DELTA           waits(2)  waits      goes
+ * EXPORT              goes      waits(3)   waits(3)
+ * rewrite by a sweep  goes      waits      goes
+ * expiry              waits     waits      goes
  *
- * (1) unless the command may run before the claimed elements are removed, as LLEN may
- * (2) unless the command belongs to that program, and the program still takes writes
- * (3) once the holder of the latch has run a command on the key
- * (4) once a batch with changes of the program is being written; until then the engine has only the old rows
- * (5) until the rows of its batch are withdrawn, which also ends the wait of EXPORT
+ * (1) unless the command belongs to that program, and the program still takes writes
+ * (2) once the holder of the latch has run a command on the key
+ * (3) once a batch with changes of the program is being written; until then the engine has only the old rows
+ * (4) until the rows of its batch are withdrawn, which also ends the wait of EXPORT
  * </pre>
  *
- * <p>Three cells prevent deadlocks. An undoable write waits for all claims, because otherwise the end of a claim would
- * wait for the program while the program may wait for the claim. The end of a claim passes a latch, whose holder may be
- * waiting for that claim. And an eviction skips a key instead of waiting, because the key's holder may itself be
- * waiting for the eviction to make room.
+ * <p>An eviction skips a key instead of waiting, because the key's holder may itself be waiting for the eviction to
+ * make room.
  *
  * <p>Any thread, except where a method names the thread of the shard.
  */
@@ -121,8 +114,8 @@ public final class Holders {
         Program program = programs.writerOf(row);
         Program undecided = program != null && program.isUndecided() ? program : null;
         return switch (access) {
-            case QUICK_READ -> undecided != null ? undecided : latchOrClaim(holds, row);
-            case EVICTION -> program != null ? program : latchOrClaim(holds, row);
+            case QUICK_READ -> undecided != null ? undecided : latchOf(holds, row);
+            case EVICTION -> program != null ? program : latchOf(holds, row);
             case PUT ->
                 program == null || (program.givesWay() && !program.addsTo(row)) ? null : program.beforeNextBatch(holds);
             case UPDATE -> program == null ? null : program.beforeNextBatch(holds);
@@ -135,11 +128,8 @@ public final class Holders {
         };
     }
 
-    private static @Nullable Blocker latchOrClaim(Holds holds, Key key) {
-        if (holds.latches().isHeld(key)) {
-            return holds.latches().blocker(key, 0);
-        }
-        return holds.claims().has(key) ? holds.claims().blocker(key) : null;
+    private static @Nullable Blocker latchOf(Holds holds, Key key) {
+        return holds.latches().isHeld(key) ? holds.latches().blocker(key, 0) : null;
     }
 
     /**
@@ -151,13 +141,10 @@ public final class Holders {
      */
     public @Nullable Blocker enter(Holds holds, Command command, long holder, boolean isUndoable, long nowNanos) {
         Key key = command.key();
-        boolean endsClaim = Claim.isEndedBy(command);
         boolean isLatched = holder != 0
                 ? !holds.latches().take(key, holder, nowNanos)
-                : !endsClaim && holds.latches().isHeld(key);
-        if (isUndoable ? holds.claims().has(key) : holds.claims().block(command)) {
-            return holds.claims().blocker(key);
-        } else if (isLatched) {
+                : holds.latches().isHeld(key);
+        if (isLatched) {
             return holds.latches().blocker(key, holder);
         }
         Program program = programs.writerOf(key);
@@ -199,8 +186,6 @@ public final class Holders {
      */
     public long version(Holds holds, Access access) {
         long undone = programs.undone();
-        return access == Access.EXPORT
-                ? undone
-                : undone + holds.latches().taken() + holds.claims().taken();
+        return access == Access.EXPORT ? undone : undone + holds.latches().taken();
     }
 }

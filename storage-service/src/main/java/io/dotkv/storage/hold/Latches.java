@@ -138,7 +138,7 @@ public final class Latches {
         }
     }
 
-    boolean isAnyHeld() {
+    public boolean isAnyHeld() {
         return isAnyHeld;
     }
 
@@ -244,7 +244,7 @@ public final class Latches {
      * Ends the latches whose time has passed, and wakes all waiting tasks, so that each sees its own deadline. Returns
      * whether a latch has ended.
      */
-    boolean endDue(long nowNanos) {
+    public boolean endDue(long nowNanos) {
         return end(latch -> noteIfExpired(latch, nowNanos));
     }
 
@@ -265,7 +265,7 @@ public final class Latches {
     }
 
     /** Grants no latch from now on, because no timer would end it, and its waiters would never be woken. */
-    void endAll() {
+    public void endAll() {
         synchronized (this) {
             isClosed = true;
         }

@@ -1,7 +1,7 @@
 /**
  * The holders of keys at a replica, and the accesses that have to wait for them. {@link io.dotkv.storage.hold.Holders}
- * has the rules. It looks at the {@link io.dotkv.storage.hold.Latches} and {@link io.dotkv.storage.hold.Claims} of the
- * replica, which {@link io.dotkv.storage.hold.Holds} keeps together, and at the atomic programs of the storage.
+ * has the rules. It looks at the {@link io.dotkv.storage.hold.Latches} of the replica, and at the atomic programs of
+ * the storage.
  */
 @NullMarked
 package io.dotkv.storage.hold;

@@ -171,7 +171,7 @@ public final class LocalStorage implements Storage {
             replica.maintenance()
                     .awaitBatches(
                             () -> held.unappliedOrigins(replica.partition()), () -> held.hidesOld(replica.partition()));
-            replica.rollbackLog().alsoCover(programs::isUndecided, () -> hasStuckProgram(replica));
+            replica.rollbackLog().alsoCover(programs::isUndecided, () -> programs.isStuckAt(replica));
             replica.countConflictsIn(farConflicts);
             replica.expiry().readAheadBy(keys -> rowReaders.fetches().readAhead(keys, _ -> replica.partition()));
         });
@@ -459,11 +459,6 @@ public final class LocalStorage implements Storage {
                         request,
                         exportCheck(state).withholding(donation.withheld()),
                         copies.sending(request, taker).compose(donation.stamp()))));
-    }
-
-    private boolean hasStuckProgram(Replica replica) {
-        StorageState state = assigned.state();
-        return state == null || programs.isStuckAt(replica, state::partitionOf);
     }
 
     private ExportCheck exportCheck(StorageState state) {

@@ -2,11 +2,9 @@ package io.dotkv.storage.program;
 
 import io.dotkv.storage.api.CommittedProgram;
 import io.dotkv.storage.api.engine.Engine;
-import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.shard.EngineHealth;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The stored writes of the committed programs that no second replica is known to have. Each
@@ -17,8 +15,6 @@ import org.jspecify.annotations.Nullable;
 final class ProgramRecords {
     private static final int KIND = 252;
 
-    private final Engine engine;
-    private final EngineHealth engineHealth;
     private final RecordSlots slots;
 
     record Stored(RecordSlots slots, int slot, CommittedProgram program) {
@@ -28,8 +24,6 @@ final class ProgramRecords {
     }
 
     ProgramRecords(Engine engine, EngineHealth engineHealth) {
-        this.engine = engine;
-        this.engineHealth = engineHealth;
         this.slots = new RecordSlots(engine, engineHealth, KIND);
     }
 
@@ -48,26 +42,6 @@ final class ProgramRecords {
     /** Gives a program a slot. The caller stores it in the batch of its commit. */
     Stored place(CommittedProgram program) {
         return new Stored(slots, slots.take(), program);
-    }
-
-    /** Stores a tentative program as a final one, and waits for the disk. Null if that has failed. */
-    @Nullable
-    Stored makeFinal(Stored tentative) {
-        Stored record = new Stored(slots, tentative.slot, tentative.program.asFinal());
-        Engine.Batch batch = new Engine.Batch();
-        batch.put(record.key(), record.program.encode().array());
-        try {
-            engine.write(batch, true);
-            return record;
-        } catch (EngineException e) {
-            engineHealth.fail(e);
-            return null;
-        }
-    }
-
-    /** Waits for the disk, also if batches do not. Returns false if that has failed. */
-    boolean sync() {
-        return engineHealth.sync();
     }
 
     void release(Stored record) {

@@ -3,7 +3,6 @@ package io.dotkv.storage.program;
 import com.google.common.collect.Iterables;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Key;
-import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.types.Cancels;
 import io.dotkv.storage.api.PackedWrites;
 import io.dotkv.storage.api.ProgramId;
@@ -21,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * storage to <i>hold back</i> the writes until the coordinator has brought all of them to a second replica in one call.
  * Otherwise a pull, which carries one partition at a time, could give another replica only a part of the program.
  *
- * <p>Legal transitions: {@code OPEN → ENDING}; {@code ENDING → UNDONE}, {@code TENTATIVE}, {@code UNREPLICATED} or
- * {@code REPLICATED}; {@code TENTATIVE → ENDING} or {@code REPLICATED}; {@code UNREPLICATED → REPLICATED}.
+ * <p>Legal transitions: {@code OPEN → ENDING}; {@code ENDING → UNDONE}, {@code UNREPLICATED} or {@code REPLICATED};
+ * {@code UNREPLICATED → REPLICATED}.
  *
  * <p>Any thread.
  */
@@ -65,10 +63,8 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
 
     enum State {
         OPEN,
-        /** The writes are in a batch that is undecided, or are being committed, made final or undone. */
+        /** The writes are in a batch that is undecided, or are being committed or undone. */
         ENDING,
-        /** Like {@link #UNREPLICATED}, but the program is undone if its epoch ends before a second replica has it. */
-        TENTATIVE,
         /** The program is committed, and its writes are held back, because no second replica is known to have them. */
         UNREPLICATED,
         /**
@@ -116,7 +112,7 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
     @Override
     public boolean isUndecided() {
         State now = state;
-        return now == State.OPEN || now == State.ENDING || now == State.TENTATIVE;
+        return now == State.OPEN || now == State.ENDING;
     }
 
     boolean isOver() {
@@ -225,16 +221,11 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
 
     /** Whether the program is committed, and waits for a second replica. */
     boolean isHeldBack() {
-        State now = state;
-        return now == State.TENTATIVE || now == State.UNREPLICATED;
+        return state == State.UNREPLICATED;
     }
 
-    /** A program of an earlier process knows only its keys. */
-    synchronized boolean isUndecidedAt(Replica replica, Function<Key, PartitionId> partitionOf) {
-        return isUndecided()
-                && (replicas.isEmpty()
-                        ? keys.stream().map(partitionOf).anyMatch(replica.partition()::equals)
-                        : replicas.containsKey(replica));
+    synchronized boolean isUndecidedAt(Replica replica) {
+        return isUndecided() && replicas.containsKey(replica);
     }
 
     public synchronized boolean hasWritten(Key key) {

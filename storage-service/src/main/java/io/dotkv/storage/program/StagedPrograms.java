@@ -5,8 +5,6 @@ import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.LatchRequest;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Key;
-import io.dotkv.kernel.PartitionId;
-import io.dotkv.kernel.Row;
 import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.kernel.rules.RuleState;
 import io.dotkv.storage.api.CommittedProgram;
@@ -24,22 +22,17 @@ import io.dotkv.storage.shard.JointRounds;
 import io.dotkv.storage.shard.Shard;
 import io.dotkv.storage.shard.Task;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -120,7 +113,7 @@ public final class StagedPrograms implements Holders.Programs {
                             note(program, RollbackLog.ownerOf(write.delta().key()), write.delta(), 0));
             program.storedAs(record);
             program.shown();
-            program.move(State.OPEN, afterCommit(record));
+            program.move(State.OPEN, State.UNREPLICATED);
             program.idle(COORDINATOR_TICKS);
             recovered.add(program);
             add(program);
@@ -131,9 +124,9 @@ public final class StagedPrograms implements Holders.Programs {
      * Any program that may still be undone at a replica, or null. A full answer to a pull has to wait for it, because
      * such an answer can change any row in a range of keys.
      */
-    public @Nullable StagedProgram undecidedAt(Replica replica, Function<Key, PartitionId> partitionOf) {
+    public @Nullable StagedProgram undecidedAt(Replica replica) {
         return listed().stream()
-                .filter(program -> program.isUndecidedAt(replica, partitionOf))
+                .filter(program -> program.isUndecidedAt(replica))
                 .findFirst()
                 .orElse(null);
     }
@@ -147,23 +140,19 @@ public final class StagedPrograms implements Holders.Programs {
     }
 
     /** Whether an undecided program has been waiting for a while, as one does before it is undone. */
-    public boolean isStuckAt(Replica replica, Function<Key, PartitionId> partitionOf) {
+    public boolean isStuckAt(Replica replica) {
         return Iterables.any(
-                listed(),
-                program -> program.idleTicks() >= COORDINATOR_TICKS && program.isUndecidedAt(replica, partitionOf));
+                listed(), program -> program.idleTicks() >= COORDINATOR_TICKS && program.isUndecidedAt(replica));
     }
 
     @Override
     public @Nullable StagedProgram writerOf(Key row) {
         StagedProgram program = byKey.isEmpty() ? null : byKey.get(RollbackLog.ownerOf(row));
-        if (!recovered.isEmpty()) {
-            for (StagedProgram each : recovered) {
-                if (!each.isOver()
-                        && (program == null || each.isUndecided())
-                        && each.hasWritten(RollbackLog.ownerOf(row))) {
-                    program = each;
-                }
-            }
+        if (program == null && !recovered.isEmpty()) {
+            program = recovered.stream()
+                    .filter(each -> !each.isOver() && each.hasWritten(RollbackLog.ownerOf(row)))
+                    .findFirst()
+                    .orElse(null);
         }
         return program == null || program.isOver() ? null : program;
     }
@@ -325,13 +314,10 @@ public final class StagedPrograms implements Holders.Programs {
             return false;
         }
         program.shown();
-        SequencedMap<Key, Row> before = new LinkedHashMap<>();
-        Shard first = endAtEach(
-                        program, replica -> before.putAll(replica.rollbackLog().end(program)))
+        Shard first = endAtEach(program, replica -> replica.rollbackLog().end(program))
                 .getValue();
         if (commit.holdsBack()) {
-            ProgramRecords.Stored record =
-                    records.place(new CommittedProgram(program.writes(), commit.epoch(), commit.placement(), before));
+            ProgramRecords.Stored record = records.place(new CommittedProgram(program.writes(), commit.placement()));
             program.storedAs(record);
             first.alsoPut(record.key(), record.program().encode().array());
         }
@@ -375,13 +361,7 @@ public final class StagedPrograms implements Holders.Programs {
 
     /** Notes that the batch with the commit is durable. */
     public void committed(StagedProgram program) {
-        moved(program, State.ENDING, afterCommit(program.record()));
-    }
-
-    private static State afterCommit(ProgramRecords.@Nullable Stored record) {
-        return record == null
-                ? State.REPLICATED
-                : record.program().isTentative() ? State.TENTATIVE : State.UNREPLICATED;
+        moved(program, State.ENDING, program.record() == null ? State.REPLICATED : State.UNREPLICATED);
     }
 
     private void moved(StagedProgram program, State from, State to) {
@@ -410,9 +390,14 @@ public final class StagedPrograms implements Holders.Programs {
     public void replicated(ProgramId id) {
         StagedProgram program = find(id);
         if (program != null) {
-            moved(program, State.TENTATIVE, State.REPLICATED);
             moved(program, State.UNREPLICATED, State.REPLICATED);
         }
+    }
+
+    /** Whether a program is durably committed, and waits for a second replica. */
+    public boolean isHeldBack(ProgramId id) {
+        StagedProgram program = find(id);
+        return program != null && program.isHeldBack();
     }
 
     private @Nullable StagedProgram find(ProgramId id) {
@@ -420,31 +405,6 @@ public final class StagedPrograms implements Holders.Programs {
         return program != null && program.hasId(id)
                 ? program
                 : recovered.stream().filter(each -> each.hasId(id)).findFirst().orElse(null);
-    }
-
-    public CompletionStage<Boolean> decide(
-            HomeCall.Decide call, Function<Key, Optional<Replica>> replicaOf, Function<Replica, Shard> shardOf) {
-        StagedProgram program = find(call.program());
-        if (program == null || !program.move(State.TENTATIVE, State.ENDING)) {
-            return CompletableFuture.completedFuture(program != null && program.state() == State.UNREPLICATED);
-        }
-        ProgramRecords.Stored record = Objects.requireNonNull(program.record());
-        CompletableFuture<Boolean> ended = new CompletableFuture<>();
-        rounds.insist(new DecisionTask(record, call, replicaOf, shardOf, () -> makeFinal(program, record), ended));
-        return ended.thenApply(isGone -> {
-            if (isGone && records.sync()) {
-                undone(program);
-            }
-            return program.state() == State.UNREPLICATED || program.state() == State.REPLICATED;
-        });
-    }
-
-    private void makeFinal(StagedProgram program, ProgramRecords.Stored tentative) {
-        ProgramRecords.Stored record = records.makeFinal(tentative);
-        if (record != null) {
-            program.storedAs(record);
-            moved(program, State.ENDING, State.UNREPLICATED);
-        }
     }
 
     private void undone(StagedProgram program) {
@@ -463,7 +423,7 @@ public final class StagedPrograms implements Holders.Programs {
         for (StagedProgram program : List.copyOf(all)) {
             boolean isDue = program.isHeldBack() && program.idleTicks() >= COORDINATOR_TICKS;
             if (isDue && found.size() < MAX_LISTED && bytes < SMALL_BYTES) {
-                found.add(Objects.requireNonNull(program.record()).program().withoutRows());
+                found.add(Objects.requireNonNull(program.record()).program());
                 bytes += found.getLast().writes().weightBytes();
                 all.remove(program);
                 all.add(program);

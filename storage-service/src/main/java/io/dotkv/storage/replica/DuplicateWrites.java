@@ -55,7 +55,7 @@ final class DuplicateWrites {
      * replaced another attempt. For a cancel, it is the addition that is to count. If that write were lost and the
      * removal or cancel survived, no attempt would be left.
      */
-    void settle(Actor own, long wallMillis, Key key, List<WriteId> names) throws DamagedRowException {
+    private void settle(Actor own, long wallMillis, Key key, List<WriteId> names) throws DamagedRowException {
         Row row = rows.row(key);
         Set<Dot> going = new LinkedHashSet<>();
         List<Cancels.Surplus> surplus = new ArrayList<>();

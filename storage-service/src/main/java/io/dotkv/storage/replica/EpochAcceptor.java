@@ -37,7 +37,7 @@ public final class EpochAcceptor {
     /** Which commands the replica runs. */
     public enum Gate {
         OPEN,
-        /** Only those of programs and blocking pops that have begun. */
+        /** Only those of programs that have begun. */
         DRAINING,
         CLOSED
     }

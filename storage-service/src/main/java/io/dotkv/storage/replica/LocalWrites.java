@@ -116,7 +116,7 @@ public final class LocalWrites {
     }
 
     private static OwnAttempt attemptOf(Mutation<?> mutation, Ranking ranking) {
-        return new OwnAttempt(ranking, mutation.digest(), true, false);
+        return new OwnAttempt(ranking, mutation.digest(), true);
     }
 
     private static boolean hasTypes(Row row) {

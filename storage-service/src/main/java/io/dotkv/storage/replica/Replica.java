@@ -81,9 +81,7 @@ public final class Replica {
     private final CommandRunner commands;
     private final ReadView readers;
     private final Rollback rollback;
-    private final RetriedCommands retries;
     private final EpochAcceptor epochs = new EpochAcceptor();
-    private final UnconfirmedWrites unconfirmed = new UnconfirmedWrites();
     private volatile HomeTerm homeTerm = HomeTerm.NONE;
     private volatile long sinceVersion = Long.MAX_VALUE;
     private volatile boolean abandoned;
@@ -133,7 +131,6 @@ public final class Replica {
         this.localWrites = new LocalWrites(collections, settings.keyLimits());
         this.parts = new DurableParts(
                 rows, expiry, new DurableParts.RareParts(indexes, answers, rows.writeIds(), retired, life));
-        this.retries = new RetriedCommands(engine, epochs, rows, history, peers);
         this.rollback = new Rollback(rows, indexes, engine);
         this.readers = new ReadView(engine, store, present());
     }
@@ -149,10 +146,6 @@ public final class Replica {
             engine.write(batch, true);
             written();
         }
-    }
-
-    public UnconfirmedWrites unconfirmed() {
-        return unconfirmed;
     }
 
     public Holds holds() {
@@ -398,10 +391,6 @@ public final class Replica {
 
     public RollbackLog rollbackLog() {
         return rows.staging().rollbackLog();
-    }
-
-    public RetriedCommands retries() {
-        return retries;
     }
 
     public Rollback rollback() {

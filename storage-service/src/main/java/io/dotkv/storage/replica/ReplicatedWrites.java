@@ -4,7 +4,6 @@ import com.google.common.collect.Iterables;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.ElementRows;
@@ -34,7 +33,6 @@ public final class ReplicatedWrites {
     private static final int LOOKED_UP = 10_000;
 
     private final RowWriter rows;
-    private final CollectionPorts.Peers peers;
     private final ActorRetirement retirement;
     private final PullTaker pulls;
     private final PartitionStore store;
@@ -47,7 +45,6 @@ public final class ReplicatedWrites {
             CollectionPorts ports, ActorRetirement retirement, PullTaker pulls, Engine engine, long rangeBytes) {
         this.rangeBytes = rangeBytes;
         this.rows = ports.rows();
-        this.peers = ports.peers();
         this.retirement = retirement;
         this.pulls = pulls;
         this.store = rows.store();
@@ -156,8 +153,7 @@ public final class ReplicatedWrites {
         return list != null
                 && list.kind() == Kind.LIST
                 && !list.isControl(part.key())
-                && part.context().equals(DotSet.of(part.events().getFirst()))
-                && peers.support(Feature.BATCHES);
+                && part.context().equals(DotSet.of(part.events().getFirst()));
     }
 
     /** Stages any delta, as {@link #apply(Delta, WriteId)} does. */

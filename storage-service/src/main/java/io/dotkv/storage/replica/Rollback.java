@@ -4,18 +4,15 @@ import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
-import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.collection.ElementIndexes;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.write.RollbackLog;
 import io.dotkv.storage.replica.write.RowWriter;
-import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,59 +37,6 @@ public final class Rollback {
     /** Stages the rows of a program as they were before it. */
     public void undo(RollbackLog.Writer program) {
         rows.staging().rollbackLog().end(program).forEach(this::restore);
-    }
-
-    /** Whether a row is readable, and has only leaves that it had before a program or has got from these events. */
-    public boolean mayRestore(Key key, Row before, DotSet events) {
-        Row present = readable(key);
-        return present != null && before.dots().union(events).containsAll(present.dots());
-    }
-
-    /**
-     * Stages a row as it was before a committed program. It keeps what {@link #recover} may have added to its context
-     * since.
-     */
-    public void undo(Key key, Row before) {
-        Row present = readable(key);
-        restore(
-                key,
-                present == null
-                        ? before
-                        : covering(before, present.context().minus(rows.clock().base())));
-    }
-
-    /**
-     * Makes a row agree with a replica that has the events of a program, with or without their effect. Leaves that the
-     * program has removed return if that replica has them. Returns whether the caller has to join that replica's row,
-     * because it lacks leaves of the program.
-     *
-     * @param change all that the program has done to the row
-     */
-    public boolean adopt(Delta change, Row theirs) {
-        Row present = readable(change.key());
-        DotSet events = DotSet.of(change.events());
-        if (present == null
-                || !theirs.context().containsAll(events)
-                || !rows.clock().containsAll(events)) {
-            return false;
-        }
-        DotSet kept = theirs.dots()
-                .intersect(change.context())
-                .minus(Row.dotsOf(change.leaves()))
-                .minus(present.dots());
-        Row row = new Row(
-                Stream.concat(
-                                present.leaves().stream(),
-                                theirs.leaves().stream().filter(leaf -> kept.contains(leaf.dot())))
-                        .sorted(Comparator.comparing(Leaf::dot))
-                        .toList(),
-                present.context());
-        boolean lacksLeaves = !theirs.dots().containsAll(present.dots().intersect(events));
-        if (lacksLeaves || !kept.isEmpty()) {
-            indexes.restoring(change.key(), row.fill(rows.clock()).join(theirs));
-            rows.staging().change(change.key(), present, row);
-        }
-        return lacksLeaves;
     }
 
     /**

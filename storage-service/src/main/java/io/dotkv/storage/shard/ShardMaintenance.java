@@ -61,7 +61,7 @@ final class ShardMaintenance {
         replicas = List.copyOf(owned);
         before.stream().filter(replica -> !owned.contains(replica)).forEach(replica -> {
             replica.proposer().waits().endAll();
-            replica.holds().endAll();
+            replica.holds().latches().endAll();
         });
     }
 
@@ -180,7 +180,7 @@ final class ShardMaintenance {
             replica.shareGapMemory(owned.size() / Math.max(1, withGaps));
             replica.proposer().onExpiry(onExpiry);
             replica.maintainGroups(clock);
-            if (replica.holds().endDue(clock.monotonicNanos())) {
+            if (replica.holds().latches().endDue(clock.monotonicNanos())) {
                 latchExpiries.incrementAndGet();
             }
         }

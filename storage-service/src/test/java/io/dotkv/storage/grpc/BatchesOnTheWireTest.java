@@ -11,7 +11,6 @@ import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.proto.storage.v1.CallBatchRequest;
@@ -62,7 +61,7 @@ class BatchesOnTheWireTest {
             CallReceipt.unknown(TICKET));
     private static final CommandBatch BATCH = new CommandBatch(ID, TERMS, 7, CallsOnTheWireTest.WRITES, RECEIPTS);
 
-    private final Crossing wire = new Crossing(Feature.CURRENT_FORMAT);
+    private final Crossing wire = new Crossing();
     private final long deadline = wire.deadlineNanos();
 
     @AfterEach
@@ -128,7 +127,7 @@ class BatchesOnTheWireTest {
             var requests = List.of(new LatchRequest(LatchRequest.Action.RELEASE, WRITE.key()));
 
             wire.cross(
-                    new Requests.Execute(7, requests, new CommandId(1, 2), 0, 0, mode, deadline, null, TICKET),
+                    new Requests.Execute(7, requests, new CommandId(1, 2), 0, 0, mode, deadline, TICKET),
                     List.of(Execution.unchanged(Reply.OK)));
         }
     }

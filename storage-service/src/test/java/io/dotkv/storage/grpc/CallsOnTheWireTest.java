@@ -14,10 +14,8 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
-import io.dotkv.kernel.Row;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.proto.storage.v1.Call;
 import io.dotkv.proto.storage.v1.CallHomeRequest;
@@ -38,10 +36,10 @@ import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.StorageCall;
 import io.dotkv.storage.grpc.codec.CommandCodec;
 import io.dotkv.storage.grpc.codec.HomeCallCodec;
+import io.dotkv.storage.grpc.codec.StorageAnswerCodec;
 import io.dotkv.storage.grpc.codec.StorageRequestCodec;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -59,13 +57,8 @@ class CallsOnTheWireTest {
     static final PackedWrites WRITES = new PackedWrites(
             List.of(new PackedWrites.Write(new Delta(KEY, List.of(), DotSet.of(EVENT), List.of(EVENT)), "")));
 
-    final Crossing wire = new Crossing(format());
-    final long deadline = wire.deadlineNanos();
-
-    /** What the server announces. */
-    int format() {
-        return Feature.CURRENT_FORMAT;
-    }
+    private final Crossing wire = new Crossing();
+    private final long deadline = wire.deadlineNanos();
 
     @AfterEach
     void close() {
@@ -89,16 +82,12 @@ class CallsOnTheWireTest {
 
     @Test
     void eachCallToAHomeAndItsAnswerCross() {
-        cross(
-                new HomeCall.Commit(1, 7, PROGRAM, 2, true, new HomeEpoch(3, 2), deadline),
-                new HomeCall.Verdict.Committed(5));
-        cross(new HomeCall.Commit(1, 7, PROGRAM, 2, false, HomeEpoch.NONE, deadline), new HomeCall.Verdict.Undone());
+        cross(new HomeCall.Commit(1, 7, PROGRAM, 2, true, deadline), new HomeCall.Verdict.Committed(5));
+        cross(new HomeCall.Commit(1, 7, PROGRAM, 2, false, deadline), new HomeCall.Verdict.Undone());
         cross(new HomeCall.Replicated(1, PROGRAM, deadline), true);
         cross(
                 new HomeCall.ListUnreplicated(1, deadline),
-                List.of(
-                        CommittedProgram.ofFinal(WRITES),
-                        new CommittedProgram(WRITES, new HomeEpoch(3, 2), 4, new LinkedHashMap<>())));
+                List.of(new CommittedProgram(WRITES, 0), new CommittedProgram(WRITES, 4)));
         cross(new HomeCall.Drain(1, deadline), true);
         cross(new HomeCall.Drain(1, deadline), false);
         cross(new HomeCall.ReportLoad(1, 2, 300, deadline), 400L);
@@ -109,11 +98,8 @@ class CallsOnTheWireTest {
         for (Remains remains : Remains.values()) {
             cross(new HomeCall.FindRemains(1, 15, deadline), remains);
         }
-        for (HomeCall.Decision decision : HomeCall.Decision.values()) {
-            cross(
-                    new HomeCall.Decide(1, PROGRAM, decision, new LinkedHashMap<>(Map.of(KEY, Row.EMPTY)), deadline),
-                    decision == HomeCall.Decision.KEEP);
-        }
+        cross(new HomeCall.Decide(1, PROGRAM, deadline), true);
+        cross(new HomeCall.Decide(1, PROGRAM, deadline), false);
         cross(new HomeCall.CheckLatches(1, List.of(new PartitionId(7)), new HomeEpoch(2, 3), deadline), Long.MAX_VALUE);
     }
 
@@ -173,6 +159,8 @@ class CallsOnTheWireTest {
             check_latches { partitions: 4000000 }                | partition
             check_latches { epoch { home: 4000000000 } }         | no epoch
             commit { }                                           | key
+            decide { decision: PROGRAM_DECISION_UNDO }           | only be kept
+            decide { decision: PROGRAM_DECISION_ADOPT }          | only be kept
             find_remains { database: 16 }                        | no database 16
             find_few_keys { databases: 17 }                      | no database 17
             """)
@@ -209,7 +197,29 @@ class CallsOnTheWireTest {
         assertThat(wire.stub().callHome(request).getRefusal().getPlacement()).isEqualTo(9);
     }
 
-    <R> void cross(StorageCall<R> call, R answer) {
+    @Test
+    void aCommitThatNamesAnEpochIsAnOrdinaryOne() {
+        HomeCall.Commit commit = new HomeCall.Commit(1, 7, PROGRAM, 2, true, deadline);
+        Call.Builder call = wire.cross(commit, new HomeCall.Verdict.Committed(5)).toBuilder();
+        call.getHomeBuilder().getCommitBuilder().getEpochBuilder().setCounter(3).setHome(2);
+
+        assertThat(wire.exchange(call.build()).getHome().getVerdict().getCommitted())
+                .isTrue();
+        assertThat(wire.others).containsExactly(commit);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {".confirmed", ".awaitconfirmed", ".fetchunconfirmed"})
+    void aCallOfFormat8ThatPosesAsACommandIsRefused(String verb) throws Exception {
+        Call call = TextFormat.parse(
+                "id: 1 execute { placement: 1 commands { key: 'k' verb: '" + verb + "' } }", Call.class);
+
+        assertThat(StorageAnswerCodec.decode(wire.exchange(call).getRefusal()).reason())
+                .isEqualTo(Refusal.Reason.NOT_UNDERSTOOD);
+        assertThat(wire.others).isEmpty();
+    }
+
+    private <R> void cross(StorageCall<R> call, R answer) {
         Call sent = wire.cross(call, answer);
 
         assertThat(sent.getExecute().getCommandsList())

@@ -7,6 +7,7 @@ import io.dotkv.kernel.Key;
 import io.dotkv.proto.storage.v1.Call;
 import io.dotkv.proto.storage.v1.ExchangeRequest;
 import io.dotkv.proto.storage.v1.ExchangeResponse;
+import io.dotkv.proto.storage.v1.Reply;
 import io.dotkv.proto.storage.v1.StorageServiceGrpc;
 import io.dotkv.storage.api.CommandBatch;
 import io.dotkv.storage.api.CommittedProgram;
@@ -14,27 +15,25 @@ import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PackedWrites;
 import io.dotkv.storage.api.StorageCall;
 import io.dotkv.storage.grpc.exchange.ExchangeSettings;
-import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
+import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** A client, and a server that announces a given format and gives the answer that the test has set. */
+/** A client, and a server that gives the answer that the test has set. */
 final class Crossing extends ScriptedStorage implements ServerInterceptor {
     private final InProcess both = new InProcess(ExchangeSettings.defaults(), Runnable::run);
     private final List<Call> sent = new ArrayList<>();
-    private final int announced;
     private Outcome<?> outcome = Outcome.unknown("not scripted");
 
-    Crossing(int announced) {
-        this.announced = announced;
+    Crossing() {
         both.startServer(
                 () -> ServerInterceptors.intercept(InProcess.service(this, both.ports(), both.settings), this));
         both.time.runUntil(both.remote::isReachable, 5 * InProcess.SECOND);
@@ -46,6 +45,27 @@ final class Crossing extends ScriptedStorage implements ServerInterceptor {
 
     StorageServiceGrpc.StorageServiceBlockingStub stub() {
         return StorageServiceGrpc.newBlockingStub(both.channel);
+    }
+
+    /** Sends a message on a stream of its own, and returns the reply. */
+    Reply exchange(Call call) {
+        List<Reply> replies = new ArrayList<>();
+        StreamObserver<ExchangeRequest> stream = StorageServiceGrpc.newStub(both.channel)
+                .exchange(new StreamObserver<>() {
+                    @Override
+                    public void onNext(ExchangeResponse response) {
+                        replies.addAll(response.getRepliesList());
+                    }
+
+                    @Override
+                    public void onError(Throwable failure) {}
+
+                    @Override
+                    public void onCompleted() {}
+                });
+        stream.onNext(ExchangeRequest.newBuilder().addCalls(call).build());
+        stream.onCompleted();
+        return replies.getFirst();
     }
 
     void answer(Outcome<?> next) {
@@ -82,17 +102,7 @@ final class Crossing extends ScriptedStorage implements ServerInterceptor {
     @Override
     public <Q, M> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, M> call, Metadata headers, ServerCallHandler<Q, M> next) {
-        ServerCall<Q, M> announcing = new SimpleForwardingServerCall<>(call) {
-            @Override
-            @SuppressWarnings("unchecked") // The message keeps its type.
-            public void sendMessage(M message) {
-                super.sendMessage(
-                        message instanceof ExchangeResponse response
-                                ? (M) response.toBuilder().setFormat(announced).build()
-                                : message);
-            }
-        };
-        return new SimpleForwardingServerCallListener<>(next.startCall(announcing, headers)) {
+        return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
             @Override
             public void onMessage(Q message) {
                 if (message instanceof ExchangeRequest request) {

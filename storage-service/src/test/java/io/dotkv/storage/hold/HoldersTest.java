@@ -4,10 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.Command;
-import io.dotkv.commands.CommandId;
-import io.dotkv.commands.Reply;
-import io.dotkv.commands.verbs.Claim;
-import io.dotkv.commands.verbs.MemoryValue;
 import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
@@ -35,8 +31,6 @@ class HoldersTest {
     private static final Command RANGE = Command.of(Verbs.named("lrange"), KEY, Argument.of(0), Argument.of(-1));
     private static final Command TRIM = Command.of(Verbs.named("ltrim"), KEY, Argument.of(0), Argument.of(0));
     private static final Command PUSH = Command.of(Verbs.named("rpush"), KEY, Bytes.utf8("a"));
-    private static final Command CLAIM =
-            Claim.of(Bytes.utf8("token"), Command.of(Verbs.named("lpop"), KEY, Argument.of(1)));
 
     private @Nullable Writer writer;
     private long undone;
@@ -63,20 +57,12 @@ class HoldersTest {
         public void await(Runnable task) {}
     }
 
-    /** The reply of a claim that has found one element. */
-    private static Reply claimed() {
-        MemoryValue list = new MemoryValue();
-        var _ = list.run(PUSH, 1, new CommandId(1, 1), 1_000);
-        return list.run(CLAIM, 1, new CommandId(1, 2), 1_000).reply();
-    }
-
     private void hold(String column) {
         switch (column) {
             case "latch" -> {
                 holds.latches().take(KEY, OTHER, 0);
                 holds.latches().used(KEY);
             }
-            case "claim" -> holds.claims().ran(CLAIM, claimed(), 0);
             case "undecided" -> writer = new Writer(OTHER, true, true);
             case "unreplicated" -> writer = new Writer(OTHER, false, true);
             default -> {}
@@ -88,8 +74,6 @@ class HoldersTest {
             case "reading command" -> goes(RANGE, 0, false);
             case "writing command" -> goes(TRIM, 0, false);
             case "undoable write" -> goes(PUSH, OWN, true);
-            case "end of a claim" ->
-                goes(Objects.requireNonNull(Claim.madeBy(CLAIM, claimed())).carriedOut(KEY), 0, false);
             case "rewrite by a sweep" -> Holders.mayRewrite(holds, KEY);
             case "expiry" -> Holders.mayExpire(holds, KEY);
             default -> holders.blocker(holds, KEY, Holders.Access.valueOf(access)) == null;
@@ -127,15 +111,6 @@ class HoldersTest {
         hold(holder);
 
         assertThat(goes(access)).isEqualTo(goes);
-    }
-
-    @Test
-    void aCommandThatCommutesWithTheClaimsPassesThemUnlessItCanBeUndone() {
-        hold("claim");
-
-        assertThat(goes(PUSH, 0, false)).isTrue();
-        assertThat(goes(Command.of(Verbs.named("llen"), KEY), 0, false)).isTrue();
-        assertThat(goes(PUSH, OWN, true)).isFalse();
     }
 
     @Test
@@ -181,13 +156,13 @@ class HoldersTest {
     void theVersionTellsAReaderOfAHolderThatHasComeAndGone() {
         Set<Long> versions = new TreeSet<>();
         versions.add(holders.version(holds, Holders.Access.QUICK_READ));
-        for (Runnable holder : List.<Runnable>of(() -> hold("latch"), () -> hold("claim"), () -> undone++)) {
+        for (Runnable holder : List.<Runnable>of(() -> hold("latch"), () -> undone++)) {
             holder.run();
-            holds.endAll();
+            holds.latches().endAll();
             versions.add(holders.version(holds, Holders.Access.QUICK_READ));
         }
 
-        assertThat(versions).hasSize(4);
+        assertThat(versions).hasSize(3);
         assertThat(holders.version(holds, Holders.Access.EXPORT)).isEqualTo(undone);
     }
 }

@@ -20,14 +20,12 @@ import io.dotkv.storage.StorageRig;
 import io.dotkv.storage.api.Assignment;
 import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.HomeCall;
-import io.dotkv.storage.api.HomeEpoch;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Partitioning;
 import io.dotkv.storage.api.ProgramId;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.collection.CommandRunner;
 import io.dotkv.storage.hold.Blocker;
-import io.dotkv.storage.hold.Claims;
 import io.dotkv.storage.hold.Latches;
 import io.dotkv.storage.identity.MemoryIdentityStore;
 import io.dotkv.storage.local.LocalStorage;
@@ -93,7 +91,6 @@ final class RacedStorage {
      * such a lock in the middle of a step could not wait for it.
      */
     private static final ManagedStrategyGuarantee STEPS = forClasses(
-                    Claims.class.getName(),
                     Latches.class.getName(),
                     Blocker.class.getName(),
                     StagedProgram.class.getName(),
@@ -172,8 +169,7 @@ final class RacedStorage {
 
     /** Commits the two writes of the one program. */
     CompletionStage<Outcome<HomeCall.Verdict>> commit(Delta first, boolean holdsBack) {
-        return storage.call(
-                new HomeCall.Commit(1, HOLDER, ProgramId.of(first), 2, holdsBack, HomeEpoch.NONE, Long.MAX_VALUE));
+        return storage.call(new HomeCall.Commit(1, HOLDER, ProgramId.of(first), 2, holdsBack, Long.MAX_VALUE));
     }
 
     CompletionStage<Outcome<Boolean>> replicated(Delta first) {

@@ -8,16 +8,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.LatchRequest;
 import io.dotkv.commands.Reply;
-import io.dotkv.commands.verbs.Claim;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Row;
 import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.Outcome;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -84,30 +81,5 @@ class ReadersLincheckTest {
                 assertThat(storage.replyTo(reads.getFirst())).isEqualTo(OLD);
             });
         });
-    }
-
-    /** The list is [a], then empty, and then [b]. The row has both elements until the claim ends. */
-    @Test
-    void aCommandDoesNotSeeAClaimedElementBesideOneThatWasPushedAfterTheClaim() {
-        Command claim = Claim.of(Bytes.utf8("token"), command("lpop", KEY, "1"));
-        Command range = command("lrange", KEY, "0", "-1");
-        RacedStorage.explore(30, storage -> {
-            storage.await(storage.send(command("rpush", KEY, "a")));
-            List<CompletionStage<Outcome<List<Execution>>>> reads = new ArrayList<>();
-            List<Execution> claimed = new ArrayList<>();
-            Runnable claimAndPush = () -> storage.atOnce(() -> {
-                claimed.addAll(storage.await(storage.send(claim)));
-                return storage.send(command("rpush", KEY, "b"));
-            });
-            return new Race(List.of(() -> reads.add(storage.send(range)), claimAndPush), () -> {
-                Claim made = Claim.madeBy(claim, claimed.getFirst().reply());
-                storage.await(storage.send(Objects.requireNonNull(made).carriedOut(KEY)));
-                assertThat(storage.replyTo(reads.getFirst())).isIn(listOf("a"), listOf("b"));
-            });
-        });
-    }
-
-    private static Reply listOf(String... elements) {
-        return Reply.array(Stream.of(elements).map(Bytes::utf8).map(Reply::of).toList());
     }
 }

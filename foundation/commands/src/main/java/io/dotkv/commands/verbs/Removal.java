@@ -40,7 +40,7 @@ public record Removal(Reply reply, Kind kind, List<Bytes> names, boolean deletes
     private static final int MAX_NAMES = 1_024;
     private static final long MAX_BYTES = 1 << 20;
 
-    static final Verb PLAN = Verb.reader(".plan", -3, (words, slot) -> plan(words, List.of(), slot));
+    static final Verb PLAN = Verb.reader(".plan", -3, Removal::plan);
     static final Verb REMOVE = Verb.writer(".remove", -4, Behavior.CHANGES, Verb.Events.NONE, Removal::remove);
 
     /** Whether a command does nothing but remove elements from a list, a set or a sorted set. */
@@ -95,8 +95,7 @@ public record Removal(Reply reply, Kind kind, List<Bytes> names, boolean deletes
         return Stream.concat(Stream.of(Bytes.utf8(first)), rest.stream()).toList();
     }
 
-    /** @param claimed the names of elements that a pop must skip */
-    static Reply plan(List<Bytes> words, List<Bytes> claimed, Slot slot) {
+    private static Reply plan(List<Bytes> words, Slot slot) {
         Verb verb = Verbs.find(Argument.shown(words.getFirst()));
         Kind kind = verb == null ? null : verb.removesFrom();
         if (verb == null || kind == null) {
@@ -105,8 +104,6 @@ public record Removal(Reply reply, Kind kind, List<Bytes> names, boolean deletes
             throw CommandException.arity(verb.name());
         }
         Edit edit = new Edit();
-        claimed.forEach(name -> edit.remove(kind, name));
-        int passed = edit.elements().size();
         Slot trial = new Slot(slot.state(), edit, slot.nowMillis(), slot.id(), slot.maxValueBytes(), slot.writer());
         Reply reply;
         try {
@@ -115,7 +112,7 @@ public record Removal(Reply reply, Kind kind, List<Bytes> names, boolean deletes
             return Reply.hasCause(e.reply(), Reply.Cause.TOO_LONG) ? Reply.NIL : e.reply();
         }
         SlotElements elements = new SlotElements(slot, kind, !edit.isEmpty());
-        if ((edit.clears() ? elements.size() : edit.elements().size() - passed) > MAX_NAMES) {
+        if ((edit.clears() ? elements.size() : edit.elements().size()) > MAX_NAMES) {
             return Reply.NIL;
         }
         List<Reply> parts = new ArrayList<>(List.of(
@@ -126,9 +123,8 @@ public record Removal(Reply reply, Kind kind, List<Bytes> names, boolean deletes
             return Reply.NIL;
         }
         long bytes = 0;
-        Iterable<Bytes> names = edit.clears()
-                ? namesOf(elements.all())
-                : edit.elements().sequencedKeySet().stream().skip(passed).toList();
+        Iterable<Bytes> names =
+                edit.clears() ? namesOf(elements.all()) : edit.elements().sequencedKeySet();
         for (Bytes name : names) {
             bytes += name.length();
             if (bytes > MAX_BYTES) {

@@ -70,7 +70,7 @@ public final class Verbs {
                         HyperLogLogVerbs.ALL,
                         GeoVerbs.ALL,
                         ObjectVerbs.ALL,
-                        List.of(Removal.PLAN, Removal.REMOVE, Claim.TAKE, Claim.END),
+                        List.of(Removal.PLAN, Removal.REMOVE),
                         List.of(PendingPop.TAKE, PendingPop.DONE, PendingPop.UNDO),
                         StreamVerbs.ALL,
                         StreamGroupVerbs.ALL,
@@ -146,15 +146,7 @@ public final class Verbs {
     public static final Verb ZREVRANK = named("zrevrank");
 
     /** The features of the verbs that the last release lacks, by name. */
-    private static final Map<String, Feature> NEW_VERBS = Map.of(
-            ".listed",
-            Feature.BATCHES,
-            ".poptake",
-            Feature.BATCHES,
-            ".popdone",
-            Feature.BATCHES,
-            ".popundo",
-            Feature.BATCHES);
+    private static final Map<String, Feature> NEW_VERBS = Map.of();
 
     private Verbs() {}
 

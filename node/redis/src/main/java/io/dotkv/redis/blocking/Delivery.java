@@ -1,9 +1,7 @@
 package io.dotkv.redis.blocking;
 
-import com.google.common.primitives.Longs;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Reply;
-import io.dotkv.commands.verbs.Claim;
 import io.dotkv.commands.verbs.PendingPop;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
@@ -34,16 +32,12 @@ import org.slf4j.LoggerFactory;
  * the connection or the node fails before that, the pop is undone.
  *
  * <p>Pops in the strict database, and very large ones, have no such record, so only this node can push their elements
- * back. While some members do not know pending pops, a pop {@linkplain Claim claims} its elements, and removes them
- * after the reply.
+ * back.
  */
 final class Delivery {
     private static final Logger LOG = LoggerFactory.getLogger(Delivery.class);
 
-    /**
-     * The longest wait for the reply to leave the node, after which the client's next command begins, and claimed
-     * elements are removed anyway.
-     */
+    /** The longest wait for the reply to leave the node, after which the client's next command begins. */
     private static final long SENDING_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
@@ -54,11 +48,8 @@ final class Delivery {
     private final @Nullable UnconfirmedPops unconfirmed;
     private final @Nullable PendingPops pendingPops;
 
-    // What the last attempt has taken. At most one of them is set.
+    /** What the last attempt has taken. */
     private @Nullable PopRow pending;
-    private @Nullable Claimed claimed;
-
-    private record Claimed(Key source, Claim claim) {}
 
     /**
      * @param unconfirmed keeps each pop until its client confirms it by a further command; null if a reply counts as
@@ -80,19 +71,12 @@ final class Delivery {
         return pending != null;
     }
 
-    boolean isClaimed() {
-        return claimed != null;
-    }
-
     /** Runs a pop with a count, and gives its reply. An error fails the stage. */
     CompletionStage<Reply> take(Command pop, Keyspace keyspace) {
         abandon();
-        if (session.caller().isStrict(database)) {
-            return keyspace.require(pop);
-        }
-        return pendingPops != null && pendingPops.arePossible()
-                ? takePending(pendingPops, pop, keyspace)
-                : claim(pop, keyspace);
+        return pendingPops == null || session.caller().isStrict(database)
+                ? keyspace.require(pop)
+                : takePending(pendingPops, pop, keyspace);
     }
 
     /** Gives up what the last attempt may have taken, because its program has failed or runs again. */
@@ -101,7 +85,6 @@ final class Delivery {
             Objects.requireNonNull(pendingPops).abandon(pending);
         }
         pending = null;
-        claimed = null;
     }
 
     private CompletionStage<Reply> takePending(PendingPops pops, Command pop, Keyspace keyspace) {
@@ -139,20 +122,6 @@ final class Delivery {
                         || (reply instanceof Reply.Bulk && tookNanos > PendingPops.SAFE_NANOS));
     }
 
-    private CompletionStage<Reply> claim(Command pop, Keyspace keyspace) {
-        Command claiming =
-                Claim.of(Bytes.wrap(Longs.toByteArray(session.caller().random().nextLong())), pop);
-        return keyspace.require(claiming).thenCompose(planned -> {
-            Claim claim = Claim.madeBy(claiming, planned);
-            if (claim == null) {
-                return keyspace.require(pop);
-            } else if (!claim.removal().names().isEmpty()) {
-                claimed = new Claimed(pop.key(), claim);
-            }
-            return CompletableFuture.completedFuture(claim.removal().reply());
-        });
-    }
-
     /**
      * Sends a reply with the elements that were taken last. The stage completes when the client's next command may
      * begin, or when the elements are back in their key because the client has gone.
@@ -161,7 +130,7 @@ final class Delivery {
      */
     CompletionStage<?> send(Reply reply, List<Command> undo) {
         if (session.isClosed()) {
-            return pending != null ? endPending(false) : leave(claimed, undo);
+            return pending != null ? endPending(false) : pushBack(undo);
         }
         session.connection().send(reply, command);
         session.connection().flush();
@@ -170,7 +139,7 @@ final class Delivery {
                 unconfirmed == null ? sent : sent.thenCompose(isSent -> isSent ? session.nextRequest() : sent);
         return atMostSendingTime(sent).thenCompose(_ -> {
             if (sent.isDone() && !sent.resultNow()) {
-                return pending != null ? endPending(false) : leave(claimed, undo);
+                return pending != null ? endPending(false) : pushBack(undo);
             } else if (pending != null && unconfirmed != null) {
                 return unconfirmed
                         .counts()
@@ -181,11 +150,10 @@ final class Delivery {
                 CompletionStage<Void> ended = sent.thenCompose(this::endPending);
                 return sent.isDone() ? ended : DONE;
             } else if (unconfirmed != null) {
-                return removeUnconfirmed(unconfirmed, claimed, undo, arrived);
+                return recordUnconfirmed(unconfirmed, undo, arrived);
             }
-            return remove(claimed).thenRun(() -> {
-                var _ = sent.thenCompose(isSent -> isSent ? DONE : leave(null, undo));
-            });
+            var _ = sent.thenCompose(isSent -> isSent ? DONE : pushBack(undo));
+            return DONE;
         });
     }
 
@@ -221,15 +189,15 @@ final class Delivery {
     }
 
     /**
-     * Removes the elements of a pop that the client has yet to confirm by a further command. First a {@link PopRecord}
-     * is stored, from which any node can push the elements back if this node dies. The elements are removed even if the
-     * record cannot be written, because clients must be able to empty the queues of a full storage.
+     * Stores a {@link PopRecord} for a pop that the client has yet to confirm by a further command, so that any node
+     * can push the elements back if this node dies. The pop stands even if the record cannot be written, because
+     * clients must be able to empty the queues of a full storage.
      *
      * <p>{@code counts} says how often each element was pushed back before. An element that has reached the limit of
      * {@link ReturnCounts} is not pushed back again, or it would return for ever if its clients never confirm.
      */
-    private CompletionStage<Void> removeUnconfirmed(
-            UnconfirmedPops pops, @Nullable Claimed claimed, List<Command> undo, CompletableFuture<Boolean> arrived) {
+    private CompletionStage<Void> recordUnconfirmed(
+            UnconfirmedPops pops, List<Command> undo, CompletableFuture<Boolean> arrived) {
         Executor here = session.scheduler()::execute;
         boolean isStrict = session.caller().isStrict(database);
         return pops.counts().take(database, undo).thenCompose(counts -> {
@@ -237,11 +205,11 @@ final class Delivery {
             CompletionStage<Optional<UnconfirmedPops.Row>> recorded = rest.isEmpty() || arrived.getNow(false)
                     ? CompletableFuture.completedFuture(Optional.empty())
                     : pops.add(new PopRecord(database, isStrict, rest));
-            return recorded.thenComposeAsync(
-                    row -> remove(claimed).thenRun(() -> {
+            return recorded.thenAcceptAsync(
+                    row -> {
                         var _ = arrived.thenCompose(hasArrived -> hasArrived ? DONE : counts.raise())
                                 .thenRunAsync(() -> end(pops, row, rest, arrived.resultNow()), here);
-                    }),
+                    },
                     here);
         });
     }
@@ -250,26 +218,18 @@ final class Delivery {
         if (row.isPresent()) {
             pops.end(row.get(), hasArrived);
         } else if (!hasArrived && !undo.isEmpty()) {
-            var _ = leave(null, undo);
+            var _ = pushBack(undo);
         }
     }
 
-    /** Removes claimed elements. If that fails, the claim ends by itself, and the elements are delivered again. */
-    private CompletionStage<Void> remove(@Nullable Claimed claimed) {
-        return claimed == null
-                ? CompletableFuture.completedFuture(null)
-                : run(List.of(claimed.claim().carriedOut(claimed.source()))).thenAccept(_ -> {});
-    }
-
-    private CompletionStage<Void> leave(@Nullable Claimed claimed, List<Command> undo) {
+    private CompletionStage<Void> pushBack(List<Command> undo) {
         Key source = undo.getFirst().key();
-        return run(claimed == null ? undo : List.of(claimed.claim().givenUp(source)))
-                .thenAccept(undone -> {
-                    if (claimed == null && undone instanceof Reply.Failed(String why, var _)) {
-                        LOG.warn("What {} has popped for a client that has gone may be lost: {}", command.name(), why);
-                    }
-                    var _ = session.databases().arrivals().arrived(database, source.bytes());
-                });
+        return run(undo).thenAccept(undone -> {
+            if (undone instanceof Reply.Failed(String why, var _)) {
+                LOG.warn("What {} has popped for a client that has gone may be lost: {}", command.name(), why);
+            }
+            var _ = session.databases().arrivals().arrived(database, source.bytes());
+        });
     }
 
     private CompletionStage<Reply> run(List<Command> commands) {

@@ -34,7 +34,6 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -82,8 +81,7 @@ public final class PendingPops {
     private Map<Bytes, Integer> absences = Map.of();
     private long pauses;
 
-    /** @param areUpgraded whether all members know the verbs of pending pops */
-    public record Members(NodeId self, Supplier<Optional<ClusterView>> view, BooleanSupplier areUpgraded) {}
+    public record Members(NodeId self, Supplier<Optional<ClusterView>> view) {}
 
     /** @param databases which check no roles */
     public PendingPops(
@@ -107,14 +105,9 @@ public final class PendingPops {
         return CompletableFuture.allOf(open.values().toArray(CompletableFuture<?>[]::new));
     }
 
-    boolean arePossible() {
-        return members.areUpgraded().getAsBoolean();
-    }
-
     /** The pending pops of all nodes. The stage completes on any thread, and fails with the error of a scan. */
     public CompletionStage<List<PopRow>> all() {
-        List<PopRow> found = new ArrayList<>();
-        return arePossible() ? collect(Optional.empty(), found) : CompletableFuture.completedFuture(found);
+        return collect(Optional.empty(), new ArrayList<>());
     }
 
     private CompletionStage<List<PopRow>> collect(Optional<PageToken> from, List<PopRow> found) {
@@ -191,7 +184,6 @@ public final class PendingPops {
             dueSweeps.set(SWEEPS);
         }
         if (!present.isEmpty()
-                && arePossible()
                 && (dueSweeps.getAndUpdate(due -> Math.max(0, due - 1)) > 0 || isQuietSweepDue())) {
             var _ = new Sweep().run().whenComplete((_, _) -> start());
         } else {

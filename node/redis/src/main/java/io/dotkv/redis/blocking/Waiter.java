@@ -303,7 +303,7 @@ final class Waiter {
 
     /**
      * Sends the reply to the client. The stage completes when no other command can see the popped elements. So the push
-     * that woke this waiter does not wait for the end of a pending pop or a claim.
+     * that woke this waiter does not wait for the end of a pending pop.
      */
     private CompletionStage<Void> deliver(Reply reply) {
         List<Command> undo = reply instanceof Reply.Items ? pop.undo(reply) : List.of();
@@ -313,12 +313,7 @@ final class Waiter {
         }
         stopWaiting();
         CompletionStage<Void> delivered = delivery.send(reply, undo).thenRun(() -> answer.complete(Session.NO_REPLY));
-        if (session.isClosed() || !(delivery.isPending() || delivery.isClaimed())) {
-            return delivered;
-        } else if (delivery.isClaimed()) {
-            lines.removing(this, delivered);
-        }
-        return CompletableFuture.completedFuture(null);
+        return session.isClosed() || !delivery.isPending() ? delivered : CompletableFuture.completedFuture(null);
     }
 
     private CompletionStage<Reply> run(Scope scope, KeyProgram program) {

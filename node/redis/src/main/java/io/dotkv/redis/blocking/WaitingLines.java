@@ -12,7 +12,6 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -40,7 +39,6 @@ public final class WaitingLines implements Databases.Arrivals {
     private final WakeUps wakeUps;
     private final ConcurrentHashMap<Awaited, Line> lines = new ConcurrentHashMap<>();
 
-    private final Map<Waiter, CompletableFuture<?>> removals = new ConcurrentHashMap<>();
     private final PopWindows windows = new PopWindows();
     private final LinePolls polls = new LinePolls();
     private int linesWithConsumers;
@@ -103,19 +101,6 @@ public final class WaitingLines implements Databases.Arrivals {
         CompletionStage<?> served = line == null ? null : line.serve();
         wakeUps.wake(database, key);
         return served;
-    }
-
-    /** Notes that claimed elements are on their way to a waiter's client, and stay in their key until then. */
-    void removing(Waiter waiter, CompletionStage<?> delivery) {
-        CompletableFuture<?> removal = delivery.toCompletableFuture();
-        removals.put(waiter, removal);
-        var _ = removal.whenComplete((_, _) -> removals.remove(waiter));
-    }
-
-    @Override
-    public CompletionStage<?> removed() {
-        return CompletableFuture.allOf(removals.values().toArray(CompletableFuture[]::new))
-                .exceptionally(_ -> null);
     }
 
     @Override

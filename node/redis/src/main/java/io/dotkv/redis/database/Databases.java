@@ -22,7 +22,6 @@ import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Result;
 import java.util.List;
 import java.util.SequencedSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
@@ -65,11 +64,6 @@ public final class Databases {
         /** The stage completes when this node's clients that wait for the key are served. Null if none waits. */
         @Nullable
         CompletionStage<?> arrived(int database, Bytes key);
-
-        /** The stage completes when all elements given to this node's blocked clients so far have left their keys. */
-        default CompletionStage<?> removed() {
-            return CompletableFuture.completedFuture(null);
-        }
 
         /**
          * The number of keys for which clients of this node wait. With {@code isOfGroups}, only clients that read

@@ -44,7 +44,7 @@ public final class DataCommands {
     /**
      * Adds the commands.
      *
-     * @param pending null if blocking pops leave no record, and only claim their elements
+     * @param pending null if blocking pops leave no record
      * @param unconfirmed records the elements of blocking pops until their clients confirm them by a further command,
      *     so that they can return to their keys otherwise; null if no pop needs a confirmation
      * @param replicas how many replicas a key has

@@ -41,25 +41,11 @@ final class KeyspaceCommands {
     }
 
     static CommandSpec listing(String name, int arity, Lister lister) {
-        Handler.Local alone = afterPops((session, request) -> lister.run(session, request, null));
-        Handler.OnKeys nested = (session, request, keyspace) -> beforeListing(keyspace)
-                .thenCompose(_ -> afterPops((_, _) -> lister.run(session, request, keyspace))
-                        .run(session, request));
+        Handler.Local alone = (session, request) -> lister.run(session, request, null);
+        Handler.OnKeys nested = (session, request, keyspace) ->
+                beforeListing(keyspace).thenCompose(_ -> lister.run(session, request, keyspace));
         return new CommandSpec(
                 name, arity, Set.of(Flag.READONLY), KeyPositions.NONE, new Handler.TwoWays(alone, nested));
-    }
-
-    /**
-     * Delays a handler until the elements that blocked clients have popped are removed. A listing ignores claims, so it
-     * would otherwise show a key whose last element a client has already got.
-     */
-    private static Handler.Local afterPops(Handler.Local handler) {
-        return (session, request) -> {
-            CompletionStage<?> removed = session.databases().arrivals().removed();
-            return removed.toCompletableFuture().isDone()
-                    ? handler.run(session, request)
-                    : removed.thenComposeAsync(_ -> handler.run(session, request), session.scheduler()::execute);
-        };
     }
 
     /**

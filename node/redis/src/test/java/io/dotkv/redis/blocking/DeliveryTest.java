@@ -2,7 +2,6 @@ package io.dotkv.redis.blocking;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.commands.verbs.Claim;
 import io.dotkv.commands.verbs.PendingPop;
 import io.dotkv.redis.SessionClient;
 import io.dotkv.redis.SimulatedRedis;
@@ -12,7 +11,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -265,41 +263,6 @@ class DeliveryTest {
             assertThat(other.call("BLMPOP 0 1 q LEFT COUNT 1400")).hasSize("[q, []]".length() + 3 * 1_400 - 2);
             other.expect("LLEN q > 100");
         }
-    }
-
-    @Nested
-    class InAMixedCluster {
-        @AutoClose
-        private final SimulatedRedis redis = new SimulatedRedis();
-
-        private final SessionClient other = redis.client(1, 0);
-
-        @BeforeEach
-        void mix() {
-            redis.popAsInAMixedCluster();
-        }
-
-        /** A client whose pop has its elements, and whose reply has not left the node. */
-        private SessionClient stalledIn(String pop) {
-            SessionClient client = redis.client();
-            client.stall();
-            client.send(pop);
-            redis.pass(A_MOMENT);
-            return client;
-        }
-
-        @ParameterizedTest
-        @CsvSource(delimiter = '|', textBlock = """
-                RPUSH q a b > 2      | BRPOP none q 0           | LRANGE q 0 -1
-                RPUSH q a b > 2      | BLMPOP 0 1 q LEFT COUNT 5 | LRANGE q 0 -1
-                ZADD q 1 a 2 b > 2   | BZPOPMIN q 0             | ZRANGE q 0 -1
-                """)
-        void aPopWhoseNodeDiesBeforeItsReplyHasLeftTakesNothing(String fill, String pop, String read) {
-            other.expect(fill);
-            stalledIn(pop);
-            redis.loseCommands(Claim::isEndedBy);
-            other.expect(read + " > [a, b]");
-        }
 
         @ParameterizedTest
         @CsvSource({"0, 20", "0, 1000", "1, 20"})
@@ -316,17 +279,17 @@ class DeliveryTest {
         }
 
         @Test
-        void pushesSizesAndFurtherPopsPassAClaimAndDoNotSeeItsElement() {
+        void pushesSizesAndFurtherPopsDoNotSeeAPendingElement() {
             other.expect("RPUSH q a b > 2");
-            SessionClient first = stalledIn("BLPOP q 0");
+            stallIn("BLPOP q 0");
             for (String line : List.of("LLEN q > 1", "RPUSH q c > 2", "BLPOP q 0 > [q, b]", "LLEN q > 1")) {
                 other.send(line.split(" > ", 2)[0]);
                 redis.pass(A_MOMENT);
                 assertThat(other.hasReply()).as(line).isTrue();
                 assertThat(other.read()).isEqualTo(line.split(" > ", 2)[1]);
             }
-            first.resume();
-            assertThat(first.read()).isEqualTo("[q, a]");
+            worker.resume();
+            assertThat(worker.read()).isEqualTo("[q, a]");
             other.expect("LRANGE q 0 -1 > [c]");
         }
 
@@ -338,16 +301,10 @@ class DeliveryTest {
                 RPUSH q a > 1  | BLPOP q 0    | RPUSHX q b   | 0
                 ZADD q 1 a > 1 | BZPOPMAX q 0 | ZINCRBY q 5 a | 5
                 """)
-        void anyOtherCommandWaitsForTheRemoval(String fill, String pop, String command, String reply) {
+        void aKeyWhoseLastElementIsPendingIsAbsent(String fill, String pop, String command, String reply) {
             other.expect(fill);
-            SessionClient popping = stalledIn(pop);
-            other.send(command);
-            redis.pass(A_MOMENT);
-            assertThat(other.hasReply()).isFalse();
-            popping.resume();
-            redis.pass(A_MOMENT);
-            assertThat(other.hasReply()).isTrue();
-            assertThat(other.read()).isEqualTo(reply);
+            stallIn(pop);
+            assertThat(other.call(command)).isEqualTo(reply);
         }
 
         @ParameterizedTest
@@ -356,12 +313,11 @@ class DeliveryTest {
                 BZPOPMIN q 0.5 | ZADD q 1 a | [q, a,
                 """)
         void aTimeThatEndsDuringTheDeliveryGivesNoSecondReply(String pop, String push, String reply) {
-            SessionClient worker = redis.client();
             worker.send(pop);
             redis.pass(Duration.ofMillis(300));
             redis.delayCommands(command -> !command.verb().writes(), Duration.ofMillis(400));
 
-            redis.client().send(push);
+            redis.client(0, 2).send(push);
             redis.pass(Duration.ofSeconds(2));
 
             assertThat(worker.read()).startsWith(reply);
@@ -371,12 +327,11 @@ class DeliveryTest {
 
         @ParameterizedTest
         @CsvSource({"DBSIZE, 0", "MULTI|DBSIZE|RANDOMKEY|EXEC, 'OK|QUEUED|QUEUED|[0, null]'"})
-        void aPushDoesNotWaitForTheRemovalOfItsElementButAListingDoes(String listing, String replies) {
-            SessionClient worker = redis.client();
-            SessionClient producer = redis.client();
+        void aPushAndAListingDoNotWaitForTheEndOfAPop(String listing, String replies) {
+            SessionClient producer = redis.client(0, 2);
             worker.send("BRPOP q 0");
             redis.pass(A_MOMENT);
-            redis.delayCommands(Claim::isEndedBy, Duration.ofSeconds(1));
+            redis.delayCommands(PendingPop::isEndedBy, Duration.ofSeconds(1));
 
             producer.send("LPUSH q a");
             List.of(listing.split("[|]")).forEach(producer::send);
@@ -390,23 +345,23 @@ class DeliveryTest {
         }
 
         @Test
-        void aTransactionThatHoldsTheKeyDoesNotKeepAClaimFromEnding() {
+        void aTransactionDoesNotSeeAPendingElement() {
             other.expect("RPUSH q a b > 2");
-            SessionClient popping = stalledIn("BLPOP q 0");
+            stallIn("BLPOP q 0");
             other.expect("MULTI > OK\nLLEN q > QUEUED\nLRANGE q 0 -1 > QUEUED");
             other.send("EXEC");
             redis.pass(A_MOMENT);
-            popping.resume();
+            worker.resume();
             redis.pass(A_MOMENT);
             assertThat(other.hasReply()).isTrue();
             assertThat(other.read()).isEqualTo("[1, [b]]");
         }
 
         @Test
-        void aMemberThatWasAddedAfterItsClaimHadEndedSurvivesTheLateRemoval() {
+        void aMemberThatWasAddedAgainSurvivesTheLateEndOfItsPop() {
             other.expect("ZADD q 1 a > 1");
-            redis.delayCommands(Claim::isEndedBy, Duration.ofSeconds(4));
-            redis.client().expect("BZPOPMIN q 0 > [q, a, 1]");
+            redis.delayCommands(PendingPop::isEndedBy, Duration.ofSeconds(4));
+            redis.client(0, 2).expect("BZPOPMIN q 0 > [q, a, 1]");
             other.call("ZADD q 2 a");
             redis.pass(Duration.ofSeconds(4));
             other.expect("ZSCORE q a > 2");
@@ -426,7 +381,7 @@ class DeliveryTest {
         void manyWorkersOnALongListTakeEachElementOnce() {
             IntStream.range(0, 300).forEach(job -> other.call("RPUSH q " + job));
             List<SessionClient> workers = IntStream.range(0, 100)
-                    .mapToObj(node -> redis.client(node, 0))
+                    .mapToObj(node -> redis.client(node, 2))
                     .toList();
             workers.forEach(worker -> IntStream.range(0, 3).forEach(_ -> worker.send("BLPOP q 0")));
             other.call("LINDEX q 0");
@@ -434,13 +389,6 @@ class DeliveryTest {
                     .doesNotHaveDuplicates()
                     .allMatch(reply -> reply.startsWith("[q, "));
             other.expect("EXISTS q > 0");
-        }
-
-        @Test
-        void aPopThatIsTooLargeForAClaimStillTakesAllItsElements() {
-            other.call("RPUSH q" + " x".repeat(1_500));
-            assertThat(other.call("BLMPOP 0 1 q LEFT COUNT 1400")).hasSize("[q, []]".length() + 3 * 1_400 - 2);
-            other.expect("LLEN q > 100");
         }
     }
 
@@ -573,16 +521,18 @@ class DeliveryTest {
 
         @Test
         void aRecordStaysUntilTheReturnOfItsElementIsCommitted() {
-            redis.popAsInAMixedCluster();
-            SessionClient worker = workerWithAJob(0);
+            SessionClient worker = redis.client();
+            worker.call("RPUSH q" + " x".repeat(1_500));
+            worker.call("BLMPOP 0 1 q LEFT COUNT 1400");
+            redis.pass(A_MOMENT);
             redis.loseNextCommit();
 
             worker.disconnect();
             redis.pass(A_MOMENT);
-            redis.client(1, 0).expect("LRANGE q 0 -1 > [b]");
+            redis.client(1, 0).expect("LLEN q > 100");
 
             redis.pass(LONGER_THAN_A_LEASE);
-            redis.client(1, 0).expect("LRANGE q 0 -1 > [a, b]");
+            redis.client(1, 0).expect("LLEN q > 1500");
         }
 
         @Test

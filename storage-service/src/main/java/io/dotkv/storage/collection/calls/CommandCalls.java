@@ -12,7 +12,6 @@ import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.types.LargeCollections;
 import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.HomeCall;
-import io.dotkv.storage.api.KeyDot;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
@@ -27,12 +26,10 @@ import io.dotkv.storage.commit.HomeBatches;
 import io.dotkv.storage.hold.Holders;
 import io.dotkv.storage.hold.Holds;
 import io.dotkv.storage.program.StagedPrograms;
-import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.store.NotServedException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -55,7 +52,6 @@ public final class CommandCalls {
     private final Clock clock;
     private final EpochCalls epochs;
     private final MemberLoads loads = new MemberLoads();
-    private final UnconfirmedDeltas deltas = new UnconfirmedDeltas();
 
     public CommandCalls(BatchPorts ports, HomeBatches batches, BooleanSupplier hasRoom, Caches caches) {
         this.clock = ports.clock();
@@ -79,25 +75,7 @@ public final class CommandCalls {
                 programs.replicated(it.program());
                 yield it.answeredBy(done(true));
             }
-            case HomeCall.Decide it ->
-                it.answeredBy(programs.decide(
-                                it,
-                                key -> replicaOf(state, key),
-                                replica -> state.found(replica).shard())
-                        .thenApply(Outcome::done));
-            case HomeCall.Confirmed it -> {
-                deltas.remove(it.writes());
-                it.writes()
-                        .forEach(write -> replicaOf(state, write.key())
-                                .ifPresent(replica -> replica.unconfirmed().confirm(write, it.withEarlier())));
-                yield it.answeredBy(done(true));
-            }
-            case HomeCall.AwaitConfirmed it ->
-                it.answeredBy(await(state, it.writes()).thenApply(Outcome::done));
-            case HomeCall.FetchUnconfirmed it ->
-                it.answeredBy(done(replicaOf(state, it.write().key())
-                        .flatMap(replica -> deltas.find(
-                                it.write().key(), replica.unconfirmed().upTo(it.write())))));
+            case HomeCall.Decide it -> it.answeredBy(done(programs.isHeldBack(it.program())));
             case HomeCall.CheckLatches it -> it.answeredBy(done(LatchCalls.check(state, it, clock)));
             case HomeCall.Poll it -> {
                 shared.batches().polled(state, it);
@@ -115,23 +93,6 @@ public final class CommandCalls {
             case HomeCall.Drain it ->
                 it.answeredBy(shared.drain().drain(state, it.placement()).thenApply(Outcome::done));
         };
-    }
-
-    private static Optional<Replica> replicaOf(StorageState state, Key key) {
-        return Optional.ofNullable(state.replicaOf(state.partitionOf(key)));
-    }
-
-    /** The writes of an earlier process are forgotten, so nothing is known of them. */
-    private static CompletionStage<Boolean> await(StorageState state, List<KeyDot> writes) {
-        CompletionStage<Boolean> all = CompletableFuture.completedFuture(true);
-        for (KeyDot write : writes) {
-            Optional<Replica> replica = replicaOf(state, write.key());
-            if (replica.isEmpty() || !write.dot().actor().equals(state.actor())) {
-                return CompletableFuture.completedFuture(false);
-            }
-            all = all.thenCombine(replica.get().unconfirmed().await(write), Boolean::logicalAnd);
-        }
-        return all;
     }
 
     private static <T> CompletionStage<Outcome<T>> done(T answer) {
@@ -182,7 +143,7 @@ public final class CommandCalls {
                     readers.preloads().begin(state, request.requests(), task.reached());
                     task.submit();
                 }
-                yield keepingDeltas(request, task.answer());
+                yield task.answer();
             }
         };
     }
@@ -198,19 +159,6 @@ public final class CommandCalls {
                         .map(KeyRequest::key)
                         .toList(),
                 request.holder());
-    }
-
-    private CompletionStage<Outcome<List<Execution>>> keepingDeltas(
-            Requests.Execute request, CompletionStage<Outcome<List<Execution>>> answer) {
-        Requests.Execute.Mode mode = request.mode();
-        if (mode.epoch().isNone() || mode.isBatched() || mode.isUndoable() || !mode.keepsReplies()) {
-            return answer;
-        }
-        return answer.whenComplete((outcome, _) -> {
-            if (outcome instanceof Outcome.Done<List<Execution>>(List<Execution> executions)) {
-                deltas.add(executions);
-            }
-        });
     }
 
     /**
@@ -261,10 +209,7 @@ public final class CommandCalls {
                 break;
             }
             bytes += more;
-            boolean hasEpochs =
-                    next instanceof Command && !request.mode().epoch().isNone();
-            done.add(Execution.unchanged(reply)
-                    .after(hasEpochs ? found.replica().unconfirmed().before(next.key(), request.id()) : null));
+            done.add(Execution.unchanged(reply));
             if (next instanceof Command command) {
                 shared.caches().ran(command, id, done.getLast());
             }
@@ -322,7 +267,6 @@ public final class CommandCalls {
                             || LargeCollections.hasHead(row)
                             || (EarlyExpiries.areIn(row, nowMillis) && CommandSteps.marksExpiries(request, found))
                             || found.replica().knowsNothing()
-                            || found.replica().retries().wasRetried(key)
                             || holders.blocker(holds, key, Holders.Access.QUICK_READ) != null
                             || holders.version(holds, Holders.Access.QUICK_READ) != version
                     ? null

@@ -9,8 +9,6 @@ import io.dotkv.commands.key.ObjectVerbs;
 import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Delta;
-import io.dotkv.kernel.Dot;
-import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.HybridTime;
 import io.dotkv.kernel.Key;
 import io.dotkv.storage.api.Execution;
@@ -34,17 +32,13 @@ import io.dotkv.storage.replica.store.NotServedException;
 import io.dotkv.storage.shard.Shard;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the requests of one {@link CommandTask} at their replicas, one at a time. Used only by the task's thread. */
 final class CommandSteps {
-    private static final long LONG_WAIT_MILLIS = 250;
-
     private final Requests.Execute request;
     private final CommandTask.Shared shared;
     private final boolean mayAdd;
-    private final long arrivedMillis;
     private boolean awaitsBatch;
     private @Nullable Blocker blocker;
     private @Nullable TentativeBatch batch;
@@ -53,11 +47,10 @@ final class CommandSteps {
     /** Whether the present command is a read that has to mark {@link EarlyExpiries}. */
     private boolean marksExpired;
 
-    CommandSteps(StorageState.Found first, Requests.Execute request, CommandTask.Shared shared, boolean mayAdd) {
+    CommandSteps(Requests.Execute request, CommandTask.Shared shared, boolean mayAdd) {
         this.request = request;
         this.shared = shared;
         this.mayAdd = mayAdd;
-        this.arrivedMillis = first.shard().clock().wallMillis();
     }
 
     /** @param open the batch that takes the changes; null unless the call is batched */
@@ -124,7 +117,7 @@ final class CommandSteps {
     static boolean marksExpiries(Requests.Execute request, StorageState.Found found) {
         PeerProgress peers = found.replica().maintenance().peers();
         return request.mode().has(Requests.Execute.Option.BATCHED)
-                || (peers.areNone(request.mode().has(Requests.Execute.Option.LOCAL)) && peers.support(Feature.BATCHES));
+                || peers.areNone(request.mode().has(Requests.Execute.Option.LOCAL));
     }
 
     /** A wall time that the other possible homes of a replica's partition have reached. */
@@ -174,13 +167,7 @@ final class CommandSteps {
         }
         blocker = holders.enter(holds, accessOf(command), request.holder(), isUndoable(command), nowNanos);
         if (blocker != null) {
-            return repeatedPastHolder(id, command, replica);
-        }
-        if (!request.mode().epoch().isNone()) {
-            replica.retries().settle(key, own, shard.clock());
-            if (request.mode().has(Requests.Execute.Option.HAS_ASKED)) {
-                replica.retries().retry(key, request.mode().epoch());
-            }
+            return null;
         }
         long heldNanos = request.holder() == 0 ? 0 : latches.heldNanos(key, nowNanos);
         boolean defers = request.mode().isUndoable() && (!runner.isStaged(key) || latches.isWritten(key));
@@ -192,9 +179,7 @@ final class CommandSteps {
             if (execution.delta() != null
                     && (request.holder() != 0
                             || request.mode().storesWriteIds()
-                            || request.onStaged() != null
-                            || request.requests().size() > 1
-                            || holds.claims().has(key))) {
+                            || request.requests().size() > 1)) {
                 shard.announce(key);
             }
             // Once a latch is marked as used, writes of other regions wait for it, so that the program does not
@@ -210,7 +195,6 @@ final class CommandSteps {
                 awaitsBatch = true;
                 shard.alsoChanged(replica);
             }
-            holds.claims().ran(command, execution.reply(), shard.clock().monotonicNanos());
             return execution;
         } finally {
             if (runner.awaitsBatch(key) && defers) {
@@ -246,7 +230,6 @@ final class CommandSteps {
             long heldNanos = request.holder() == 0 ? 0 : holds.latches().heldNanos(key, nowNanos);
             Execution execution = execute(
                     command, id, found, Objects.requireNonNull(found.state().actor()), heldNanos);
-            holds.claims().ran(command, execution.reply(), found.shard().clock().monotonicNanos());
             hasJoined |= open.program().hasWritten(key);
             return execution;
         } finally {
@@ -259,24 +242,9 @@ final class CommandSteps {
         }
     }
 
-    /**
-     * The earlier attempt of a retry whose key is held; null if the command has to wait. The holder may itself wait
-     * until that attempt is at a majority.
-     */
-    private @Nullable Execution repeatedPastHolder(CommandId id, Command command, Replica replica) {
-        Execution earlier = request.holder() == 0
-                        && request.mode().mayBeRetry()
-                        && !request.mode().epoch().isNone()
-                ? earlierAttempt(id, command, ArgumentDigest.of(command), replica)
-                : null;
-        awaitsBatch |= earlier != null;
-        return earlier;
-    }
-
     private Execution execute(Command command, CommandId id, StorageState.Found found, Actor own, long heldNanos) {
         Replica replica = found.replica();
         Shard shard = found.shard();
-        CommandRunner runner = replica.commands();
         // The hash of the arguments reveals an id that is reused for another command. Only a client that chooses its
         // ids can do that, and all its writes are marked as possible retries. So other commands need no hash.
         boolean mayBeRetry = request.mode().mayBeRetry();
@@ -286,25 +254,13 @@ final class CommandSteps {
             awaitsBatch = true;
             return earlier;
         }
-        if (batch == null
-                && !request.mode().epoch().isNone()
-                && request.mode().has(Requests.Execute.Option.HAS_ASKED)) {
-            replica.retries().requireNoHiddenAttempt(command, own);
-        }
-        long wallMillis = shard.clock().wallMillis();
-        if (mayHaveOutlastedEpoch(wallMillis)
-                && command.writes()
-                && request.mode().keepsReplies()
-                && !request.mode().isUndoable()) {
-            replica.retries().requireNotOvertaken(command.key(), runner.row(command.key()), arrivedMillis, own);
-        }
         shard.allowPauses(replica);
         long nowMillis = commandMillis(found);
         CommandRunner.Attempt attempt = new CommandRunner.Attempt(
                 id,
                 request.mode(),
                 own,
-                timeOf(shard, wallMillis, nowMillis),
+                () -> shard.nextTime().max(HybridTime.ofMillis(nowMillis)),
                 command.verb().equals(Verbs.LISTED)
                         ? ListedKeys.instantAt(found, nowMillis)
                         : instantOf(request, nowMillis, TimeUnit.NANOSECONDS.toMillis(heldNanos)),
@@ -317,44 +273,17 @@ final class CommandSteps {
                                 !mayAdd || command.verb().equals(Verbs.LISTED))
                         : null,
                 request.maxReplyBytes());
-        Command prepared = replica.holds().claims().prepare(command);
-        Execution execution = runOnOpenKey(found, prepared, attempt);
-        execution = execution.replying(replica.holds().claims().corrected(command, execution.reply()));
-        if (!request.mode().epoch().isNone()) {
-            // A deferred write is not listed, because the latch of its program hides it.
-            Dot seen =
-                    execution.delta() == null || batch != null || request.mode().isUndoable()
-                            ? replica.unconfirmed().before(command.key(), request.id())
-                            : replica.unconfirmed().add(execution.delta(), request.id());
-            execution = seen != null && command.readsOldValue() ? execution.after(seen) : execution;
-        }
+        Execution execution = runOnOpenKey(found, command, attempt);
         if (execution.delta() != null && batch != null) {
-            Execution made = execution;
             batch.add(
                     replica,
                     execution.delta(),
                     execution.requestId(),
-                    () -> shared.recent().add(id, command, new RecentExecutions.Remembered(made, digest)));
+                    () -> shared.recent().add(id, command, new RecentExecutions.Remembered(execution, digest)));
         } else if (execution.delta() != null && request.mode().keepsReplies()) {
             shared.recent().add(id, command, new RecentExecutions.Remembered(execution, digest));
         }
         return execution;
-    }
-
-    /**
-     * A command that has waited for long gets the time of its arrival. This home may have been replaced meanwhile, and
-     * the write must not win over those of the next one. A write is always later than the values that it has seen.
-     */
-    private Supplier<HybridTime> timeOf(Shard shard, long wallMillis, long nowMillis) {
-        return mayHaveOutlastedEpoch(wallMillis)
-                ? () -> HybridTime.ofMillis(arrivedMillis)
-                : () -> shard.nextTime().max(HybridTime.ofMillis(nowMillis));
-    }
-
-    private boolean mayHaveOutlastedEpoch(long wallMillis) {
-        return wallMillis - arrivedMillis > LONG_WAIT_MILLIS
-                && !request.mode().has(Requests.Execute.Option.BATCHED)
-                && !request.mode().epoch().isNone();
     }
 
     /** @throws NotServedException if the id belongs to a command with other arguments */

@@ -7,9 +7,7 @@ import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Key;
-import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.PartitionId;
-import io.dotkv.kernel.types.Cancels;
 import io.dotkv.storage.api.CallTicket;
 import io.dotkv.storage.api.Execution;
 import io.dotkv.storage.api.Outcome;
@@ -35,7 +33,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -86,7 +83,7 @@ final class CommandTask implements Task {
         this.first = first;
         this.request = request;
         this.shared = shared;
-        this.steps = new CommandSteps(first, request, shared, mayAdd);
+        this.steps = new CommandSteps(request, shared, mayAdd);
         this.shards = shardsOfCommands();
     }
 
@@ -336,34 +333,6 @@ final class CommandTask implements Task {
             return e.refusal(state.placement());
         } catch (DamagedDataException e) {
             return state.damaged(e);
-        }
-    }
-
-    /**
-     * Whether the change may be sent to other replicas before it is durable. It may not if it carries a share or leaves
-     * of earlier writes. Such leaves may hold additions whose write ids a crash would lose, so that their retries would
-     * count twice.
-     */
-    @Override
-    public boolean tellsWhenStaged() {
-        Delta delta = request.onStaged() == null || done.size() != 1
-                ? null
-                : done.getFirst().delta();
-        if (delta == null || !delta.parts().isEmpty()) {
-            return false;
-        }
-        for (Leaf leaf : delta.leaves()) {
-            if (Cancels.isShare(leaf) || !delta.events().contains(leaf.dot())) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    @Override
-    public void staged() {
-        if (tellsWhenStaged()) {
-            Objects.requireNonNull(request.onStaged()).accept(done.getFirst());
         }
     }
 

@@ -53,21 +53,24 @@ final class EpochCalls {
         this.programs = programs;
     }
 
-    /** Whether a replica runs a call, as far as the call's epoch is concerned. */
+    /**
+     * Whether a replica runs a call, as far as the call's epoch is concerned. A node of format 8 can send a call that
+     * has an epoch and is not batched. Its writes would bypass the recovery of the next home, so it never runs.
+     */
     static boolean admits(StorageState.Found found, Requests.Execute call) {
         HomeEpoch epoch = call.mode().epoch();
         Actor own = found.state().actor();
         if (epoch.isNone() || own == null) {
             return epoch.isNone();
-        } else if (call.mode().has(Requests.Execute.Option.BATCHED)
-                && !found.replica().hasRecovered(own.node(), found.shard().clock())) {
+        } else if (!call.mode().has(Requests.Execute.Option.BATCHED)
+                || !found.replica().hasRecovered(own.node(), found.shard().clock())) {
             return false;
         }
         return switch (found.replica()
                 .epochs()
                 .gateFor(epoch, own.node(), found.shard().clock())) {
             case OPEN -> true;
-            case DRAINING -> HomeDrain.endsClaim(call) || holdsUpDrain(found, call.holder());
+            case DRAINING -> holdsUpDrain(found, call.holder());
             case CLOSED -> false;
         };
     }
@@ -113,7 +116,6 @@ final class EpochCalls {
                 replica.epochs().take(request, isStopping, nowNanos);
                 needsFlush |= !before.equals(replica.epochs().promised())
                         && !(before.isNone() && request.next().counter() == 1);
-                replica.unconfirmed().look(nowNanos);
                 if (request.action() == EpochRequest.Action.RESIGN) {
                     resigning.put(replica, request.expected());
                     if (avoidedNanos.containsKey(request.expected().home())) {
@@ -125,31 +127,28 @@ final class EpochCalls {
         if (needsFlush) {
             isFlushed = HomeDrain.afterAllShards(state).toCompletableFuture();
         }
-        CompletionStage<?> ready = resigning.isEmpty() || !areIdle(state, resigning.sequencedKeySet())
-                ? isFlushed
-                : resign(state, resigning);
+        CompletionStage<?> ready =
+                resigning.isEmpty() || !areIdle(resigning.sequencedKeySet()) ? isFlushed : resign(state, resigning);
         return ready.thenApply(_ -> answer(state, poll));
     }
 
     private CompletionStage<?> resign(StorageState state, SequencedMap<Replica, HomeEpoch> resigning) {
         resigning.sequencedKeySet().removeIf(replica -> !replica.epochs().close());
-        return HomeDrain.afterAllShards(state).thenAccept(isDurable -> closed(state, resigning, isDurable));
+        return HomeDrain.afterAllShards(state).thenAccept(isDurable -> closed(resigning, isDurable));
     }
 
-    private synchronized void closed(
-            StorageState state, SequencedMap<Replica, HomeEpoch> resigning, boolean isDurable) {
+    private synchronized void closed(SequencedMap<Replica, HomeEpoch> resigning, boolean isDurable) {
         // A command that had passed the gate before it closed may have taken a latch.
-        if (isDurable && areIdle(state, resigning.sequencedKeySet())) {
+        if (isDurable && areIdle(resigning.sequencedKeySet())) {
             resigning.forEach((replica, epoch) -> replica.epochs().resign(epoch));
         } else {
             resigning.forEach((replica, _) -> replica.epochs().reopen());
         }
     }
 
-    private boolean areIdle(StorageState state, Collection<Replica> replicas) {
+    private boolean areIdle(Collection<Replica> replicas) {
         return replicas.stream()
-                .allMatch(replica ->
-                        replica.holds().areNone() && programs.undecidedAt(replica, state::partitionOf) == null);
+                .allMatch(replica -> !replica.holds().latches().isAnyHeld() && programs.undecidedAt(replica) == null);
     }
 
     private synchronized HomeCall.PollAnswer answer(StorageState state, HomeCall.Poll poll) {

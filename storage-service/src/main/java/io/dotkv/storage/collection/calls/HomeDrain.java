@@ -1,8 +1,6 @@
 package io.dotkv.storage.collection.calls;
 
-import io.dotkv.commands.Command;
 import io.dotkv.commands.LatchRequest;
-import io.dotkv.commands.verbs.Claim;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.Outcome;
@@ -19,8 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stops the commands of a storage whose node is about to stop being the home. At first, only the programs that hold
- * latches and the pops that have claims go on. When these programs and pops have ended, the storage is drained, and
- * runs no command at all.
+ * latches go on. When these have ended, the storage is drained, and runs no command at all.
  *
  * <p>A drain and each command name the version of the layout under which they were sent, here called {@code placement}.
  * A drain concerns the commands of its version or an earlier one. It has a lease, and ends unless {@link #drain} is
@@ -52,30 +49,25 @@ final class HomeDrain {
     /** Whether a call of commands is refused because the home moves. Latches can always be renewed and released. */
     boolean refuses(StorageState state, Requests.Execute request) {
         if (request.mode().epoch().isNone()
-                && !LatchRequest.keepsOrReleases(request.requests().getFirst())
-                && !endsClaim(request)) {
+                && !LatchRequest.keepsOrReleases(request.requests().getFirst())) {
             withoutEpochNanos = clock.monotonicNanos();
         }
         return latest.get() != null
                 && !request.requests().stream().allMatch(LatchRequest::keepsOrReleases)
-                && refuses(state, request.placement(), request.holder(), endsClaim(request));
-    }
-
-    static boolean endsClaim(Requests.Execute request) {
-        return request.requests().getFirst() instanceof Command first && Claim.isEndedBy(first);
+                && refuses(state, request.placement(), request.holder());
     }
 
     boolean refuses(StorageState state, HomeCall.Commit commit) {
-        return refuses(state, commit.placement(), commit.holder(), false);
+        return refuses(state, commit.placement(), commit.holder());
     }
 
-    private boolean refuses(StorageState state, long placement, long holder, boolean endsClaim) {
+    private boolean refuses(StorageState state, long placement, long holder) {
         Drain drain = latest.get();
         if (drain == null || placement > drain.placement || !hasCommandsWithoutEpoch()) {
             return false;
         }
         return state.placement() > drain.placement
-                || (isLeased(drain) && (drain.isDrained || !(endsClaim || hasLatch(state, holder))));
+                || (isLeased(drain) && (drain.isDrained || !hasLatch(state, holder)));
     }
 
     private boolean hasCommandsWithoutEpoch() {
@@ -103,8 +95,8 @@ final class HomeDrain {
         }
         return afterAllShards(state).thenCompose(isFlushed -> {
             if (!isFlushed
-                    || !state.held().stream()
-                            .allMatch(replica -> replica.holds().areNone())) {
+                    || state.held().stream()
+                            .anyMatch(replica -> replica.holds().latches().isAnyHeld())) {
                 return CompletableFuture.completedFuture(false);
             }
             lease(placement, true);

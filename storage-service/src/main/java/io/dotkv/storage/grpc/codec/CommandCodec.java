@@ -11,12 +11,8 @@ import io.dotkv.commands.Verb;
 import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
-import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.ElementRows;
-import io.dotkv.kernel.encoding.ByteReader;
-import io.dotkv.kernel.encoding.ByteWriter;
-import io.dotkv.kernel.encoding.Encoding;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.proto.storage.v1.ExecuteRequest;
 import io.dotkv.proto.storage.v1.ExecuteResponse;
@@ -81,7 +77,6 @@ public final class CommandCodec {
                 AlgebraCodec.millis(request.getInstantMillis()),
                 modeOf(request).in(EpochCodec.decode(request.getEpoch())),
                 deadlineNanos,
-                null,
                 request.hasTicket() ? BatchCodec.decode(request.getTicket()) : null,
                 request.getMaxReplyBytes() > 0 ? request.getMaxReplyBytes() : Long.MAX_VALUE);
     }
@@ -101,7 +96,7 @@ public final class CommandCodec {
 
     private static io.dotkv.proto.storage.v1.Command encode(KeyRequest request) {
         return switch (request) {
-            case Command command -> message(command.verb().name(), command.key(), command.arguments());
+            case Command command -> messageOf(command);
             case LatchRequest latch ->
                 io.dotkv.proto.storage.v1.Command.newBuilder()
                         .setKey(AlgebraCodec.encode(latch.key().bytes()))
@@ -112,21 +107,12 @@ public final class CommandCodec {
         };
     }
 
-    public static io.dotkv.proto.storage.v1.Command message(String verb, Key key, List<Bytes> arguments) {
-        var message =
-                io.dotkv.proto.storage.v1.Command.newBuilder().setVerb(verb).setKey(AlgebraCodec.encode(key.bytes()));
-        arguments.forEach(argument -> message.addArguments(AlgebraCodec.encode(argument)));
+    private static io.dotkv.proto.storage.v1.Command messageOf(Command command) {
+        var message = io.dotkv.proto.storage.v1.Command.newBuilder()
+                .setVerb(command.verb().name())
+                .setKey(AlgebraCodec.encode(command.key().bytes()));
+        command.arguments().forEach(argument -> message.addArguments(AlgebraCodec.encode(argument)));
         return message.build();
-    }
-
-    public static Bytes encode(Dot event) {
-        ByteWriter dot = new ByteWriter(16);
-        Encoding.writeDot(dot, event);
-        return Bytes.wrap(dot.toByteArray());
-    }
-
-    public static Dot decodeDot(Bytes word) throws MalformedException {
-        return Encoding.readDot(new ByteReader(word.array()));
     }
 
     private static KeyRequest decode(io.dotkv.proto.storage.v1.Command command) throws MalformedException {
@@ -165,9 +151,6 @@ public final class CommandCodec {
             var encoded = message.addExecutionsBuilder()
                     .setReply(ReplyCodec.encode(execution.reply()))
                     .setFence(execution.fence());
-            if (execution.unconfirmed() != null) {
-                encoded.setUnconfirmed(AlgebraCodec.encode(encode(execution.unconfirmed())));
-            }
             if (execution.delta() != null) {
                 encoded.setDelta(AlgebraCodec.encode(
                                 PayloadArguments.leaveOut(execution.delta(), arguments, encoded::addPayloadArguments)))
@@ -197,14 +180,10 @@ public final class CommandCodec {
     private static Execution decode(io.dotkv.proto.storage.v1.Execution execution, KeyRequest request)
             throws MalformedException {
         Reply reply = ReplyCodec.decode(execution.getReply());
-        Dot unconfirmed = execution.getUnconfirmed().isEmpty()
-                ? null
-                : decodeDot(AlgebraCodec.decode(execution.getUnconfirmed()));
         if (execution.getFolded()) {
-            return Execution.folded(reply, execution.getDeleted() ? Executed.Effect.DELETED : Executed.Effect.CHANGED)
-                    .after(unconfirmed);
+            return Execution.folded(reply, execution.getDeleted() ? Executed.Effect.DELETED : Executed.Effect.CHANGED);
         } else if (!execution.hasDelta()) {
-            return Execution.unchanged(reply).durable(execution.getFence()).after(unconfirmed);
+            return Execution.unchanged(reply);
         }
         Delta delta = PayloadArguments.restore(
                 AlgebraCodec.decode(execution.getDelta()), argumentsOf(request), execution.getPayloadArgumentsList());
@@ -220,7 +199,6 @@ public final class CommandCodec {
                 delta,
                 execution.getRequestId(),
                 execution.getFence(),
-                Math.clamp(execution.getUndoBytes(), 0, Integer.MAX_VALUE),
-                unconfirmed);
+                Math.clamp(execution.getUndoBytes(), 0, Integer.MAX_VALUE));
     }
 }

@@ -1,7 +1,5 @@
 package io.dotkv.storage.grpc.codec;
 
-import io.dotkv.kernel.Key;
-import io.dotkv.kernel.Row;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.proto.storage.v1.CommitProgram;
 import io.dotkv.proto.storage.v1.DecideProgram;
@@ -14,16 +12,10 @@ import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.PackedWrites;
 import io.dotkv.storage.api.ProgramId;
 import io.dotkv.wire.AlgebraCodec;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.SequencedMap;
 
-/** Converts the calls that commit a program, or decide on one, to messages and back. */
+/** Converts the calls that end a program without an epoch to messages and back. */
 final class CommitCodec {
-    private static final EnumCodec<HomeCall.Decision, ProgramDecision> DECISIONS =
-            new EnumCodec<>(HomeCall.Decision.class, ProgramDecision.class);
-
     private CommitCodec() {}
 
     static ProgramName encode(ProgramId program) {
@@ -38,15 +30,15 @@ final class CommitCodec {
     }
 
     static CommitProgram encode(HomeCall.Commit call) {
-        CommitProgram.Builder message = CommitProgram.newBuilder()
+        return CommitProgram.newBuilder()
                 .setProgram(encode(call.program()))
                 .setHolder(call.holder())
                 .setWrites(call.writes())
-                .setHoldsBack(call.holdsBack());
-        EpochCodec.encode(call.epoch(), message::setEpoch);
-        return message.build();
+                .setHoldsBack(call.holdsBack())
+                .build();
     }
 
+    /** The epoch that a coordinator of format 8 may name is ignored, so each commit is final. */
     static HomeCall.Commit decode(CommitProgram call, long placement, long deadlineNanos) throws MalformedException {
         return new HomeCall.Commit(
                 placement,
@@ -54,7 +46,6 @@ final class CommitCodec {
                 decode(call.getProgram()),
                 StorageRequestCodec.notNegative("writes", call.getWrites()),
                 call.getHoldsBack(),
-                EpochCodec.decode(call.getEpoch()),
                 deadlineNanos);
     }
 
@@ -73,32 +64,25 @@ final class CommitCodec {
     }
 
     static DecideProgram encode(HomeCall.Decide call) {
-        DecideProgram.Builder message = DecideProgram.newBuilder()
+        return DecideProgram.newBuilder()
                 .setProgram(encode(call.program()))
-                .setDecision(DECISIONS.encode(call.decision()));
-        call.theirs()
-                .forEach((key, row) -> message.addTheirsBuilder()
-                        .setKey(AlgebraCodec.encode(key.bytes()))
-                        .setRow(AlgebraCodec.encode(row)));
-        return message.build();
+                .setDecision(ProgramDecision.PROGRAM_DECISION_KEEP)
+                .build();
     }
 
     static HomeCall.Decide decode(DecideProgram call, long placement, long deadlineNanos) throws MalformedException {
-        SequencedMap<Key, Row> theirs = new LinkedHashMap<>();
-        for (var each : call.getTheirsList()) {
-            theirs.put(AlgebraCodec.decodeKey(each.getKey()), AlgebraCodec.decode(each.getRow()));
+        if (call.getDecision() != ProgramDecision.PROGRAM_DECISION_KEEP) {
+            throw new MalformedException("a committed program can only be kept");
         }
-        return new HomeCall.Decide(
-                placement, decode(call.getProgram()), DECISIONS.decode(call.getDecision()), theirs, deadlineNanos);
+        return new HomeCall.Decide(placement, decode(call.getProgram()), deadlineNanos);
     }
 
     static UnreplicatedPrograms encode(List<CommittedProgram> programs) {
         UnreplicatedPrograms.Builder message = UnreplicatedPrograms.newBuilder();
         for (CommittedProgram program : programs) {
-            var added = message.addProgramsBuilder()
+            message.addProgramsBuilder()
                     .setWrites(AlgebraCodec.encode(program.writes().encode()))
                     .setPlacement(program.placement());
-            EpochCodec.encode(program.epoch(), added::setEpoch);
         }
         return message.build();
     }
@@ -108,8 +92,6 @@ final class CommitCodec {
                 answer.getProgramsList(),
                 program -> new CommittedProgram(
                         PackedWrites.decode(AlgebraCodec.decode(program.getWrites())),
-                        EpochCodec.decode(program.getEpoch()),
-                        StorageRequestCodec.placement(program.getPlacement()),
-                        Collections.emptySortedMap()));
+                        StorageRequestCodec.placement(program.getPlacement())));
     }
 }

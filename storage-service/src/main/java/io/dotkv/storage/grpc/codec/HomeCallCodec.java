@@ -30,9 +30,6 @@ public final class HomeCallCodec {
             case HomeCall.Commit it -> it.program().key();
             case HomeCall.Replicated it -> it.program().key();
             case HomeCall.Decide it -> it.program().key();
-            case HomeCall.Confirmed it -> it.writes().getFirst().key();
-            case HomeCall.AwaitConfirmed it -> it.writes().getFirst().key();
-            case HomeCall.FetchUnconfirmed it -> it.write().key();
             case HomeCall.Poll _,
                     HomeCall.PrepareStop _,
                     HomeCall.ReportLoad _,
@@ -67,8 +64,6 @@ public final class HomeCallCodec {
                 request.setFindRemains(FindRemains.newBuilder().setDatabase(it.database()));
             case HomeCall.FindFewKeys it -> request.setFindFewKeys(FewKeysCodec.encode(it));
             case HomeCall.Drain _ -> request.setDrain(DrainHome.getDefaultInstance());
-            case HomeCall.Confirmed _, HomeCall.AwaitConfirmed _, HomeCall.FetchUnconfirmed _ ->
-                throw new IllegalArgumentException("only a verb carries " + call);
         };
     }
 

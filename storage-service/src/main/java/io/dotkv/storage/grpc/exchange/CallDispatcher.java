@@ -6,8 +6,6 @@ import io.dotkv.kernel.trace.TraceContext;
 import io.dotkv.kernel.trace.Tracer;
 import io.dotkv.proto.storage.v1.Call;
 import io.dotkv.proto.storage.v1.ExecuteRequest;
-import io.dotkv.storage.api.Execution;
-import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.grpc.codec.BatchCallCodec;
@@ -20,12 +18,8 @@ import io.dotkv.storage.grpc.packed.HeldValues;
 import io.dotkv.storage.grpc.packed.PackedCall;
 import io.dotkv.storage.grpc.packed.PackedCodec;
 import io.dotkv.storage.grpc.packed.PackedRecord;
-import io.dotkv.storage.grpc.verbs.HomeVerbs;
-import io.dotkv.storage.grpc.verbs.LatchVerbs;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
@@ -144,13 +138,7 @@ final class CallDispatcher {
     }
 
     private void execute(ExecuteRequest request, long deadlineNanos, ExchangeReply answer) throws MalformedException {
-        CompletionStage<Outcome<Execution>> ofHome = HomeVerbs.serve(request, deadlineNanos, storage);
-        if (ofHome != null) {
-            ofHome.thenApply(outcome -> outcome.map(List::of))
-                    .whenComplete((outcome, failure) -> answer.ofExecute(List.of(), outcome, failure));
-            return;
-        }
-        Requests.Execute execute = CommandCodec.decode(LatchVerbs.decode(request), deadlineNanos);
+        Requests.Execute execute = CommandCodec.decode(request, deadlineNanos);
         storage.call(execute).whenComplete((outcome, failure) -> answer.ofCommands(execute, outcome, failure));
     }
 

@@ -20,8 +20,6 @@ import io.dotkv.storage.grpc.codec.StorageAnswerCodec;
 import io.dotkv.storage.grpc.codec.StorageRequestCodec;
 import io.dotkv.storage.grpc.packed.PackedCodec;
 import io.dotkv.storage.grpc.packed.PackedRecord;
-import io.dotkv.storage.grpc.verbs.HomeVerbs;
-import io.dotkv.storage.grpc.verbs.LatchVerbs;
 import io.dotkv.wire.AlgebraCodec;
 import java.util.List;
 import java.util.function.Function;
@@ -41,36 +39,35 @@ record CallForm<Q, T>(
         Predicate<Q> isRepeatable,
         @Nullable Packing<Q, T> packing) {
     static final CallForm<Requests.Read, Row> READ = new CallForm<>(
-            (call, read, now, _) -> call.setRead(StorageRequestCodec.encode(read, now)),
+            (call, read, now) -> call.setRead(StorageRequestCodec.encode(read, now)),
             Reply::hasRow,
             (reply, _) -> AlgebraCodec.decode(reply.getRow()),
             _ -> true,
             new Packing<>(PackedCodec::encode, PackedCodec::decodeRow, null));
 
     static final CallForm<Requests.Apply, Confirmation> APPLY = new CallForm<>(
-            (call, apply, now, _) -> call.setApply(StorageRequestCodec.encode(apply, now)),
+            (call, apply, now) -> call.setApply(StorageRequestCodec.encode(apply, now)),
             Reply::hasDurable,
             (reply, _) -> StorageAnswerCodec.decode(reply.getDurable()),
             _ -> true,
             new Packing<>(CallForm::pack, null, done -> done));
 
     static final CallForm<Requests.ApplyAll, Confirmation> APPLY_ALL = new CallForm<>(
-            (call, apply, now, _) -> call.setApplyAll(StorageRequestCodec.encode(apply, now)),
+            (call, apply, now) -> call.setApplyAll(StorageRequestCodec.encode(apply, now)),
             Reply::hasDurable,
             (reply, _) -> StorageAnswerCodec.decode(reply.getDurable()),
             _ -> true,
             null);
 
     static final CallForm<Requests.Execute, List<Execution>> EXECUTE = new CallForm<>(
-            (call, execute, now, format) ->
-                    call.setExecute(LatchVerbs.encode(CommandCodec.encode(execute, now), format)),
+            (call, execute, now) -> call.setExecute(CommandCodec.encode(execute, now)),
             Reply::hasExecuted,
             (reply, execute) -> CommandCodec.decode(reply.getExecuted(), execute),
             _ -> false,
             null);
 
     static final CallForm<PaxosCall, PaxosReply> PAXOS = new CallForm<>(
-            (call, paxos, now, _) -> call.setPaxos(PaxosCodec.encode(paxos, now)),
+            (call, paxos, now) -> call.setPaxos(PaxosCodec.encode(paxos, now)),
             Reply::hasPaxos,
             (reply, _) -> PaxosCodec.decode(reply.getPaxos()),
             // A proposal is not sent twice: a refusal of the second copy would hide that the first may take effect.
@@ -79,20 +76,16 @@ record CallForm<Q, T>(
 
     static <R> CallForm<HomeCall<R>, R> home() {
         return new CallForm<>(
-                (call, home, now, format) -> HomeVerbs.isVerb(home, format)
-                        ? call.setExecute(HomeVerbs.encode(home, now))
-                        : call.setHome(HomeCallCodec.encode(home, now)),
-                reply -> reply.hasHome() || reply.hasExecuted(),
-                (reply, home) -> reply.hasExecuted()
-                        ? HomeVerbs.decode(reply.getExecuted(), home)
-                        : HomeCallCodec.decode(reply.getHome(), home),
+                (call, home, now) -> call.setHome(HomeCallCodec.encode(home, now)),
+                Reply::hasHome,
+                (reply, home) -> HomeCallCodec.decode(reply.getHome(), home),
                 _ -> false,
                 null);
     }
 
     static <R> CallForm<BatchCall<R>, R> batch() {
         return new CallForm<>(
-                (call, batch, now, _) -> call.setBatch(BatchCallCodec.encode(batch, now)),
+                (call, batch, now) -> call.setBatch(BatchCallCodec.encode(batch, now)),
                 Reply::hasBatch,
                 (reply, batch) -> BatchCallCodec.decode(reply.getBatch(), batch),
                 // A batch that waited on a dead connection would hold up its keys until the deadline.
@@ -117,8 +110,7 @@ record CallForm<Q, T>(
             @Nullable Function<Outcome<Confirmation>, Outcome<T>> confirmation) {}
 
     interface Encoder<Q> {
-        /** @param format that of the peer */
-        Call.Builder encode(Call.Builder call, Q request, long nowNanos, int format);
+        Call.Builder encode(Call.Builder call, Q request, long nowNanos);
     }
 
     interface Packer<Q> {

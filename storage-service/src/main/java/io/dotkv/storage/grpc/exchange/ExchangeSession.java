@@ -151,7 +151,7 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
                     settings.inFlight().calls() + " calls are already waiting for the storage at " + peer);
             return;
         }
-        call.prepare(nowNanos, packs, format);
+        call.prepare(nowNanos, packs);
         int bytes = call.size();
         if (bytes > settings.batches().maxItemBytes()) {
             abandon(

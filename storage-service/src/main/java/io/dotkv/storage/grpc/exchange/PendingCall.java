@@ -109,9 +109,8 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
      *
      * @param mayPack whether the stream takes calls in the compact, packed encoding. A traced call is never packed,
      *     because that encoding has no room for a trace
-     * @param format that of the peer
      */
-    final void prepare(long nowNanos, boolean mayPack, int format) {
+    final void prepare(long nowNanos, boolean mayPack) {
         preparedNanos = nowNanos;
         packed = mayPack && trace.traceparent().isEmpty() ? pack(nowNanos) : null;
         if (packed != null) {
@@ -120,7 +119,7 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
         }
         Call.Builder call =
                 Call.newBuilder().setId(id).setTraceparent(trace.traceparent()).setTracestate(trace.tracestate());
-        message = encode(call, nowNanos, format).build();
+        message = encode(call, nowNanos).build();
         size = message.getSerializedSize();
     }
 
@@ -233,7 +232,7 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
     @Nullable
     abstract PendingCall moved();
 
-    abstract Call.Builder encode(Call.Builder call, long nowNanos, int format);
+    abstract Call.Builder encode(Call.Builder call, long nowNanos);
 
     /** The call in the compact encoding without protobuf; null if it has no such encoding. */
     @Nullable
@@ -280,7 +279,7 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
         }
 
         @Override
-        Call.Builder encode(Call.Builder call, long nowNanos, int format) {
+        Call.Builder encode(Call.Builder call, long nowNanos) {
             return call.setMutate(StorageRequestCodec.encode(request, nowNanos));
         }
 

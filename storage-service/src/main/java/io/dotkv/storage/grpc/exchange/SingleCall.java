@@ -57,8 +57,8 @@ public final class SingleCall<Q, T> extends PendingCall {
     }
 
     @Override
-    Call.Builder encode(Call.Builder call, long nowNanos, int format) {
-        return form.encoder().encode(call, request, nowNanos, format);
+    Call.Builder encode(Call.Builder call, long nowNanos) {
+        return form.encoder().encode(call, request, nowNanos);
     }
 
     @Override

@@ -21,7 +21,10 @@ import java.util.List;
  * <p>Why no value is lost: {@code docs/internals/decisions/0014-retries.md}.
  */
 public final class DuplicateWriteRules {
-    /** The preferred ones first, and otherwise in the order of their dots. */
+    /**
+     * The preferred ones first, and otherwise in the order of their dots. Only formats 7 and 8 make preferred attempts,
+     * but all replicas must choose the same one.
+     */
     private final List<Ranked> attempts = new ArrayList<>();
 
     private record Ranked(WriteRecord.Try events, AttemptFacts facts) {}

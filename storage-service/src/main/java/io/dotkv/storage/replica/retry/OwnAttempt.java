@@ -15,12 +15,11 @@ import java.util.zip.CRC32C;
  *
  * @param digest see {@link AttemptFacts#digest}
  * @param isKept see {@link AttemptFacts#isKept}
- * @param isPreferred see {@link AttemptFacts#isPreferred}
  */
-public record OwnAttempt(Ranking ranking, int digest, boolean isKept, boolean isPreferred) {
+public record OwnAttempt(Ranking ranking, int digest, boolean isKept) {
     /** The facts of a put that replaces a plain row. */
     public AttemptFacts ofPut(HybridTime time, HybridTime replaced) {
-        return new AttemptFacts(ranking.rankOf(time, replaced), 1, 0, digest, isKept, List.of(), isPreferred);
+        return new AttemptFacts(ranking.rankOf(time, replaced), 1, 0, digest, isKept, List.of());
     }
 
     /**
@@ -43,8 +42,7 @@ public record OwnAttempt(Ranking ranking, int digest, boolean isKept, boolean is
                 shapeOf(delta.events(), brought),
                 digest,
                 isKept,
-                amounts,
-                isPreferred);
+                amounts);
     }
 
     /** A put of a plain value has the shape 0, as the checksum of no bytes. */

@@ -46,9 +46,6 @@ public final class WriteIdTable {
     private final Map<Key, Set<WriteId>> ofKey = new LinkedHashMap<>();
     private final Map<WriteId, Key> unsettled = new LinkedHashMap<>();
 
-    /** The keys of the unsettled writes that have got a further attempt. */
-    private final Set<Key> withNewAttempts = new LinkedHashSet<>();
-
     private final List<WriteId> newDuplicates = new ArrayList<>();
     private final IdGenerations generations;
     private boolean areGenerationsChanged;
@@ -88,7 +85,6 @@ public final class WriteIdTable {
         duplicates.put(name, new Duplicate(key, since));
         ofKey.computeIfAbsent(key, any -> new LinkedHashSet<>()).add(name);
         unsettled.put(name, key);
-        withNewAttempts.add(key);
     }
 
     /** Sets how many replicas the node has, which divide the memory for records. Any thread. */
@@ -188,7 +184,6 @@ public final class WriteIdTable {
         Duplicate duplicate = tries.size() > 1 ? duplicates.get(name) : null;
         if (duplicate != null) {
             unsettled.put(name, duplicate.key);
-            withNewAttempts.add(duplicate.key);
         } else if (tries.size() > 1 && !more.key().isEmpty() && duplicates.size() < MOST_DUPLICATES) {
             addDuplicate(name, new Key(more.key()), generations.present());
             newDuplicates.add(name);
@@ -205,12 +200,7 @@ public final class WriteIdTable {
 
     /** Notes that a write has no surplus attempts to remove or cancel, until its record or its row changes. */
     public void settled(WriteId name) {
-        withNewAttempts.remove(unsettled.remove(name));
-    }
-
-    /** Whether a write of this key has got a further attempt since it was last settled. */
-    public boolean hasNewAttempt(Key key) {
-        return !withNewAttempts.isEmpty() && withNewAttempts.contains(key);
+        unsettled.remove(name);
     }
 
     /** Notes that the row of a key changes, so that its writes are checked again for surplus attempts. */
@@ -289,7 +279,6 @@ public final class WriteIdTable {
         unsettled.keySet().retainAll(duplicates.keySet());
         ofKey.values().forEach(names -> names.retainAll(duplicates.keySet()));
         ofKey.values().removeIf(Set::isEmpty);
-        withNewAttempts.retainAll(ofKey.keySet());
     }
 
     public void written() {

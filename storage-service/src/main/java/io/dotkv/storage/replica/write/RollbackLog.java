@@ -96,7 +96,7 @@ public final class RollbackLog {
         return !open.isEmpty();
     }
 
-    /** Sets who knows the rows of tentative programs, which have left this log at their commit. */
+    /** Sets who knows the rows of undecided programs that have left this log, such as a withdrawn batch. */
     public void alsoCover(Predicate<Key> undecided, BooleanSupplier anyStuck) {
         isAnyStuck = anyStuck;
         isUndecided = undecided;
