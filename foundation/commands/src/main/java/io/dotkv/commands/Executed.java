@@ -24,6 +24,11 @@ public record Executed(
         DELETED
     }
 
+    /** About how much memory it holds, without its delta, which its replica shares. */
+    public long weightBytes() {
+        return Reply.weightBytes(reply);
+    }
+
     public boolean hasDeleted() {
         return effect == Effect.DELETED;
     }

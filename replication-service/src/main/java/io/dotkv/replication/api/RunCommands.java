@@ -136,6 +136,11 @@ public record RunCommands(
                 maxReplyBytes);
     }
 
+    /** Whether the caller has reserved memory for the replies. Otherwise the coordinator does, and waits for it. */
+    public boolean hasReserved() {
+        return maxReplyBytes != Long.MAX_VALUE;
+    }
+
     /** A copy in which no command fails for the size of its reply. */
     public RunCommands withAnyReplies() {
         return new RunCommands(

@@ -50,11 +50,8 @@ final class CommandCoordination {
     /** No further command begins once the replies have this many bytes. The same limit holds for a call's commands. */
     static final long CALL_BYTES = 1 << 20;
 
-    /** A reply above this size needs room among the requests in flight, because it may wait for other replicas. */
-    static final long LARGE_REPLY_BYTES = 64 << 10;
-
-    /** Stands for the reply of a read for which there was no such room. */
-    static final Reply DROPPED = Reply.Failed.notApplied("The reply was dropped.");
+    /** Replies up to this size need no reservation. */
+    static final long FREE_BYTES = 64 << 10;
 
     /** Commands begin only in the first tenth of the time until the deadline, so each has nearly all of that time. */
     private static final int BEGINNING_PARTS = 10;
@@ -85,6 +82,10 @@ final class CommandCoordination {
     private CommandTargets targets;
     private long pauseNanos = FIRST_PAUSE_NANOS;
     private long replyBytes;
+
+    /** The size of a reply for which a replica has found no room, and which the caller will not reserve. */
+    private long lackedBytes;
+
     private String trouble = NO_ANSWER;
     private int sent;
     private int spreading;
@@ -109,10 +110,6 @@ final class CommandCoordination {
                 : "";
         String what = request instanceof LatchRequest ? "The latching of" : "The command" + name + " on";
         return what + " key " + KeyText.of(request.key());
-    }
-
-    static Failure tooManyReplies(String subject) {
-        return FailureMessages.overloaded(subject, "too many large replies");
     }
 
     /** Goes on when the operation has arrived, or when a pause is over. */
@@ -182,6 +179,11 @@ final class CommandCoordination {
                 && !beginsNoMore) {
             return List.of(new CommandEffect.CatchUpExpiry(
                     call.node(), commands.get(call.from()).key()));
+        } else if (outcome instanceof Outcome.Refused<List<Execution>>(Refusal refusal)
+                && refusal.cause() == Refusal.Cause.REPLY_TOO_LARGE
+                && !hasCallerReserved()) {
+            lackedBytes = refusal.neededBytes();
+            return step(effects, nowNanos);
         }
         CommandRoute.Next then = switch (outcome) {
             case Outcome.Done<List<Execution>>(List<Execution> executions) -> {
@@ -285,8 +287,28 @@ final class CommandCoordination {
                 });
     }
 
-    long replyBytes() {
-        return replyBytes;
+    /** Whether the caller has reserved memory for the replies of the next call, and sends a command again for more. */
+    boolean hasCallerReserved() {
+        // A command that may have run must not fail as not applied.
+        return sequence.operation().hasReserved() && route.doubtful() == 0;
+    }
+
+    /** The size of the replies so far, unless the caller has reserved it. */
+    long keptBytes() {
+        return sequence.operation().hasReserved() ? 0 : replyBytes;
+    }
+
+    /** The least room for the next reply, unless {@linkplain #hasCallerReserved the caller has reserved it}. */
+    long wantedBytes() {
+        // The reply may grow until it is made again.
+        return Math.max(FREE_BYTES, lackedBytes + lackedBytes / 8);
+    }
+
+    /** The driver has not carried out a call, because the node has no room for so many bytes of replies. */
+    List<CommandEffect> lacksRoom(long bytes) {
+        sent = 0;
+        trouble = "the node has no room for its reply";
+        return beginsNoMore ? List.of() : List.of(new CommandEffect.AwaitRoom(bytes));
     }
 
     private List<CommandEffect> step(List<CommandEffect> effects, long nowNanos) {
@@ -573,10 +595,7 @@ final class CommandCoordination {
             keysOfLong.add(commands.get(index).key());
         }
 
-        if (DROPPED.equals(execution.reply())) {
-            hasFailed = true;
-            return new Result.NotApplied<>(tooManyReplies(subjectOf(commands.get(index))));
-        } else if (execution.isFolded()) {
+        if (execution.isFolded()) {
             return new Result.Done<>(executed(
                     execution,
                     targets.majorityOf(targets.partitionOf(commands.get(index).key()))));

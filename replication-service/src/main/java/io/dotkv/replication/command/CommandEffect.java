@@ -36,6 +36,9 @@ sealed interface CommandEffect {
     /** Resume when the partition may have a home to which commands can be sent, under the newest layout. */
     record AwaitHome(PartitionId partition) implements CommandEffect, RunningCoordination.Call {}
 
+    /** Resume when so many bytes are reserved for replies. */
+    record AwaitRoom(long bytes) implements CommandEffect, RunningCoordination.Call {}
+
     /** Resume after a time, under the newest layout. */
     record Pause(long nanos) implements CommandEffect, RunningCoordination.Call {}
 

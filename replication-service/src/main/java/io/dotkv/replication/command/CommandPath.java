@@ -72,7 +72,9 @@ sealed interface CommandPath {
      */
     static CommandPath of(RunCommands operation, TopologyTargets targets, boolean maySkipAdmission) {
         List<? extends KeyRequest> requests = operation.requests();
-        Direct direct = maySkipAdmission || isSingleRead(operation) ? direct(operation, targets) : null;
+        Direct direct = maySkipAdmission || (isSingleRead(operation) && operation.hasReserved())
+                ? direct(operation, targets)
+                : null;
         if (direct != null) {
             return direct;
         } else if (requests.size() == 1) {

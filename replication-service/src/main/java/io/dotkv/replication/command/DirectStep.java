@@ -41,7 +41,6 @@ final class DirectStep extends Timers.Alarm {
     private final CompletableFuture<Result<List<Result<Executed>>>> result = new CompletableFuture<>();
     private boolean hasEnded;
     private boolean hasAlarm;
-    private long heldBytes;
 
     private DirectStep(RunCommands operation, ReplicaClient own, RequestPorts port, SequenceRunner otherwise) {
         this.operation = operation;
@@ -110,7 +109,7 @@ final class DirectStep extends Timers.Alarm {
             }
         }
         if (operation.holder() == 0) {
-            port.admission().leave(operation.requests().getFirst().sizeBytes() + heldBytes);
+            port.admission().leave(operation.requests().getFirst().sizeBytes());
             port.admission().done();
         }
         return true;
@@ -121,27 +120,9 @@ final class DirectStep extends Timers.Alarm {
             answered(outcome);
             return;
         }
-        long replyBytes = operation.holder() == 0 && operation.maxReplyBytes() == Long.MAX_VALUE
-                ? executions.getFirst().replyBytes()
-                : 0;
-        if (replyBytes > CommandCoordination.LARGE_REPLY_BYTES && !holdReply(replyBytes)) {
-            if (end()) {
-                fail(CommandCoordination.tooManyReplies(
-                        CommandCoordination.subjectOf(operation.requests().getFirst())));
-            }
-            return;
-        }
         EpochCheck check = new EpochCheck(operation, targets);
         List<ProgramEpochs.Use> ofCall = targets.usesOf(operation.requests().subList(0, executions.size()), epoch);
         check.confirm(check.with(ofCall), trouble -> answered(trouble == null ? outcome : Outcome.unknown(trouble)));
-    }
-
-    /** Reserves memory for the reply of a single read, until the step ends. */
-    private synchronized boolean holdReply(long bytes) {
-        boolean hasRoom = !hasEnded
-                && port.admission().grow(bytes, operation.requests().getFirst().sizeBytes());
-        heldBytes = hasRoom ? bytes : 0;
-        return hasRoom;
     }
 
     private void answered(Outcome<List<Execution>> outcome) {

@@ -5,6 +5,7 @@ import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.KeyRequest;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.MemoryAccount;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.encoding.MalformedException;
@@ -83,7 +84,11 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
     /** Whether the last answered call was batched. Its spreads begin before the next call does. */
     private volatile boolean wasBatched;
 
-    private long countedBytes = CommandCoordination.CALL_BYTES;
+    /** For the replies that the caller has not reserved. It ends with the answer. */
+    private final MemoryAccount.Reservation room;
+
+    private volatile @Nullable CompletableFuture<Void> awaitedRoom;
+    private volatile boolean isAnswered;
 
     private final AtomicReference<@Nullable Awaited> awaited = new AtomicReference<>();
 
@@ -106,6 +111,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
         this.targets = targets;
         this.epochs = new EpochCheck(operation, targets);
         this.sizeBytes = sizeBytes;
+        this.room = port.admission().replies().new Reservation();
         this.coordination =
                 new CommandCoordination(sequence, targets, port.clock().monotonicNanos());
     }
@@ -162,6 +168,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
             when result.isCancelled() -> ended(() -> coordination.notSent(FailureMessages::expired));
             case CommandEffect.AwaitHome(PartitionId partition) ->
                 targets.homes().await(partition, this::resume);
+            case CommandEffect.AwaitRoom(long bytes) -> awaitRoom(bytes);
             case CommandEffect.CatchUp call -> catchUp(call);
             case CommandEffect.CatchUpExpiry call -> catchUpExpiry(call);
             case CommandEffect.Pause(long nanos) -> pause(nanos);
@@ -178,7 +185,9 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
         if (givenUpAt != null) {
             targets.lag().avoid(givenUpAt);
         }
+        isAnswered = true;
         reply(result, new Result.Done<>(results), sizeBytes);
+        releaseIfAnswered();
     }
 
     @Override
@@ -271,8 +280,9 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
     }
 
     private void execute(CommandEffect.Execute call) {
-        if (call.from() > 0 && !holdReplies()) {
-            ended(() -> coordination.notSent(CommandCoordination::tooManyReplies));
+        long maxReplyBytes = coordination.hasCallerReserved() ? operation.maxReplyBytes() : reserve(call);
+        if (maxReplyBytes == 0) {
+            ended(() -> coordination.lacksRoom(coordination.keptBytes() + coordination.wantedBytes()));
             return;
         }
         Topology topology = targets.topology();
@@ -294,7 +304,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
                 call.mode(),
                 operation.deadlineNanos(),
                 ticket,
-                maxReplyBytes(call));
+                maxReplyBytes);
         if (operation.holder() != 0 && !targets.isSingleNode()) {
             releaseStrays(request, call.node());
         }
@@ -311,9 +321,42 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
         });
     }
 
-    /** A command that may have run already must not be refused for its reply. */
-    private long maxReplyBytes(CommandEffect.Execute call) {
-        return call.mode().mayBeRetry() ? Long.MAX_VALUE : operation.maxReplyBytes();
+    /**
+     * Reserves the replies so far and the next ones. Returns the largest reply that a call may bring, or 0 if it has to
+     * wait. While memory is plenty it takes more than it knows to need, so that most replies are made only once.
+     */
+    private long reserve(CommandEffect.Execute call) {
+        long keptBytes = coordination.keptBytes();
+        long wantedBytes = coordination.wantedBytes();
+        long maxBytes = 0;
+        if (operation.requests().get(call.from()) instanceof Command
+                && !port.admission().replies().isHalfFull()
+                && room.tryGrowTo(keptBytes + Math.max(wantedBytes, CommandCoordination.CALL_BYTES))) {
+            maxBytes = room.bytes() - keptBytes;
+        } else if (Math.max(keptBytes, wantedBytes) <= CommandCoordination.FREE_BYTES
+                || room.tryGrowTo(keptBytes + wantedBytes)) {
+            maxBytes = Math.max(wantedBytes, room.bytes() - keptBytes);
+        }
+        releaseIfAnswered();
+        return maxBytes;
+    }
+
+    private void awaitRoom(long bytes) {
+        CompletableFuture<Void> granted = room.growTo(bytes);
+        awaitedRoom = granted;
+        releaseIfAnswered();
+        var _ = granted.whenComplete((_, _) -> port.timers().run(this::resume, 0));
+    }
+
+    /** Follows each growth of the room too, because the deadline may answer the operation on another thread. */
+    private void releaseIfAnswered() {
+        if (isAnswered) {
+            CompletableFuture<Void> granted = awaitedRoom;
+            if (granted != null) {
+                granted.cancel(false);
+            }
+            room.release();
+        }
     }
 
     private void take(CommandEffect.Execute call, Requests.Execute request, Outcome<List<Execution>> outcome) {
@@ -321,7 +364,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
             targets.homes().tickets().end(request.ticket());
         }
         if (outcome instanceof Outcome.Done<List<Execution>>(List<Execution> executions)) {
-            confirm(call, request.requests().subList(0, executions.size()), withinRoom(request, executions));
+            confirm(call, request.requests().subList(0, executions.size()), executions);
         } else {
             ended(() -> failed(call, request, outcome));
         }
@@ -406,47 +449,6 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
                             request.deadlineNanos());
                     targets.topology().find(other).ifPresent(replica -> replica.execute(copy, _ -> {}));
                 });
-    }
-
-    /**
-     * Reserves memory for the replies so far, as far as they exceed {@link CommandCoordination#CALL_BYTES}. Returns
-     * false if the node has no room. A sequence normally stops at that size. But it must go on with its
-     * {@linkplain CommandSequence#required required} commands, because later commands of the same pipeline may already
-     * have run at other homes.
-     */
-    private synchronized boolean holdReplies() {
-        long moreBytes = Math.max(0, coordination.replyBytes() - countedBytes);
-        countedBytes += moreBytes;
-        return moreBytes == 0 || hold(moreBytes);
-    }
-
-    /**
-     * Reserves memory for large replies if the caller has not. Without room, that of a read is dropped, unless it
-     * belongs to a program.
-     */
-    private List<Execution> withinRoom(Requests.Execute request, List<Execution> executions) {
-        if (targets.isSingleNode() || operation.epochs() != null) {
-            return executions;
-        }
-        List<Execution> kept = executions;
-        for (int at = 0; at < executions.size(); at++) {
-            long bytes = executions.get(at).replyBytes();
-            boolean isReserved = request.maxReplyBytes() != Long.MAX_VALUE && bytes <= request.maxReplyBytes();
-            if (!isReserved
-                    && bytes > CommandCoordination.LARGE_REPLY_BYTES
-                    && !holdReply(bytes)
-                    && !request.requests().get(at).writes()) {
-                kept = new ArrayList<>(kept);
-                kept.set(at, executions.get(at).replying(CommandCoordination.DROPPED));
-            }
-        }
-        return kept;
-    }
-
-    private synchronized boolean holdReply(long bytes) {
-        boolean hasRoom = hold(bytes, sizeBytes);
-        countedBytes += hasRoom ? bytes : 0;
-        return hasRoom;
     }
 
     private void catchUp(CommandEffect.CatchUp call) {

@@ -1,6 +1,7 @@
 package io.dotkv.replication.coordinate;
 
 import io.dotkv.kernel.ByteBudget;
+import io.dotkv.kernel.MemoryAccount;
 import java.util.LinkedHashSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -23,6 +24,7 @@ public final class RequestAdmission {
     private volatile int maxRequests;
     private final AtomicInteger requests = new AtomicInteger();
     private final ByteBudget bytes;
+    private final MemoryAccount replies;
     private final AtomicInteger running = new AtomicInteger();
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
     private volatile boolean closed;
@@ -30,6 +32,12 @@ public final class RequestAdmission {
     public RequestAdmission(int maxRequests, long maxBytes) {
         this.maxRequests = maxRequests;
         this.bytes = new ByteBudget(maxBytes);
+        this.replies = new MemoryAccount(maxBytes / 2);
+    }
+
+    /** For the replies to admitted commands whose callers have reserved nothing. */
+    public MemoryAccount replies() {
+        return replies;
     }
 
     /** Changes the limit on the number of requests. Those that were admitted stay. */

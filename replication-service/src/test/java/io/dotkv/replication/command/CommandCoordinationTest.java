@@ -367,6 +367,17 @@ class CommandCoordinationTest {
         return staged;
     }
 
+    @Test
+    void aWriteWhoseReplyFindsNoRoomUntilItsDeadlineIsNotApplied() {
+        CommandCoordination run = started(1, "lpop a");
+        Refusal tooLarge = new Refusal(Refusal.Reason.OVERLOADED, 0, "", Refusal.Cause.REPLY_TOO_LARGE, 800_000);
+
+        assertThat(run.executed(call(A, 0, 1), Outcome.refused(tooLarge), 0)).containsExactly(call(A, 0, 1));
+        assertThat(run.wantedBytes()).isEqualTo(900_000);
+        assertThat(run.lacksRoom(900_000)).containsExactly(new CommandEffect.AwaitRoom(900_000));
+        assertThat(endings(run.expired())).isEqualTo("NotApplied");
+    }
+
     private CommandCoordination started(int required, String... lines) {
         CommandCoordination run = of(required, null, lines);
         run.proceed(targets, 0);

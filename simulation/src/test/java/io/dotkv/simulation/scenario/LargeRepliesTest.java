@@ -4,6 +4,7 @@ import static io.dotkv.simulation.SimulatedCluster.MILLI;
 import static io.dotkv.simulation.SimulatedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Sets;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.replication.api.ReplicationSettings;
@@ -15,17 +16,17 @@ import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Replies that wait for other replicas count as requests in flight. A node has room for ten of these. */
+/** The coordinator reserves the replies for which their caller has no room. It has room for about five of these. */
 @Tag("simulation")
 class LargeRepliesTest {
     private static final String VALUE = "v".repeat(100_000);
@@ -34,12 +35,16 @@ class LargeRepliesTest {
 
     private CompletableFuture<Boolean> commandsPass = CompletableFuture.completedFuture(true);
     private CompletableFuture<Boolean> pollsPass = CompletableFuture.completedFuture(true);
+    private int largeReplies;
+    private int mostLargeReplies;
     private final SimulatedCluster c =
             SimulatedCluster.of(SimulatedCluster.Setup.of(3).with(SETTINGS).with(new FaultHooks() {
                 @Override
                 public Storage client(NodeId caller, NodeId node, Storage real) {
                     return new TamperedStorage(real)
-                            .on(Requests.Execute.class, call -> commandsPass.thenCompose(_ -> real.call(call)))
+                            .on(
+                                    Requests.Execute.class,
+                                    call -> counted(call, commandsPass.thenCompose(_ -> real.call(call))))
                             .on(HomeCall.Poll.class, call -> pollsPass.thenCompose(_ -> real.call(call)));
                 }
             }));
@@ -57,27 +62,30 @@ class LargeRepliesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"n1", "n2"})
-    void readsWithoutRoomAreRefusedAndTheRoomComesBack(String node) {
-        for (int round = 0; round < 2; round++) {
-            assertThat(behindASlowLease(node, "get k"))
-                    .filteredOn(reply -> !reply.equals(Reply.text(VALUE)))
-                    .hasSize(5)
-                    .allSatisfy(reply -> assertThat(reply).asString().contains("TRYAGAIN", "large replies"));
+    @CsvSource({"n1, get k", "n2, get k", "n1, getex k ex 1000", "n2, getex k ex 1000"})
+    void commandsWithoutRoomWaitForItAndTheRoomComesBack(String node, String line) {
+        for (int round = 0; round < 3; round++) {
+            assertThat(behindASlowLease(node, line)).hasSize(15).containsOnly(Reply.text(VALUE));
+            assertThat(mostLargeReplies).isBetween(2, 5);
         }
     }
 
-    @Test
-    void writesKeepTheirReplies() {
-        assertThat(behindASlowLease("n1", "getex k ex 1000")).containsOnly(Reply.text(VALUE));
+    /** A reply counts from the call that has room for it until its client has it. */
+    private <T> CompletionStage<T> counted(Requests.Execute call, CompletionStage<T> answer) {
+        if (call.maxReplyBytes() > VALUE.length()) {
+            mostLargeReplies = Math.max(mostLargeReplies, ++largeReplies);
+        }
+        return answer;
     }
 
     private List<Reply> behindASlowLease(String node, String line) {
         c.pass(SECOND);
         c.await(begin(node, "strlen k"));
+        largeReplies = 0;
+        mostLargeReplies = 0;
         commandsPass = new CompletableFuture<>();
         pollsPass = new CompletableFuture<>();
-        var replies = Stream.generate(() -> begin(node, line)).limit(15).toList();
+        var replies = Stream.generate(() -> begin(node, line).whenComplete((_, _) -> largeReplies--)).limit(15).toList();
         c.pass(EpochRequest.LEASE_NANOS);
         commandsPass.complete(true);
         c.pass(50 * MILLI);

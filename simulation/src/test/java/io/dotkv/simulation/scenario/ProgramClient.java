@@ -58,7 +58,7 @@ public final class ProgramClient {
         caller.context(new RequestContext(Principal.ANONYMOUS, () -> "client", "redis", "redis", TraceContext.NONE));
     }
 
-    /** Makes the calls those of a caller that reserves no memory for replies, such as a node of an earlier release. */
+    /** Makes the calls those of a caller that reserves no memory for replies, such as a client of gRPC. */
     public static ClientApi withoutReservations(ClientApi real) {
         return new ClientApi() {
             @Override

@@ -16,9 +16,21 @@ import org.jspecify.annotations.Nullable;
  *     {@link Confirmation#UNKNOWN_FENCE} while the change is only staged
  * @param undoBytes about how much memory the replica holds to undo the change, which it may have to do for a write of
  *     an atomic program; 0 if the change cannot be undone
+ * @param replyBytes about how much memory the reply holds. It is weighed once, where it is made or decoded
  */
 public record Execution(
-        Reply reply, Executed.Effect effect, @Nullable Delta delta, String requestId, long fence, long undoBytes) {
+        Reply reply,
+        Executed.Effect effect,
+        @Nullable Delta delta,
+        String requestId,
+        long fence,
+        long undoBytes,
+        long replyBytes) {
+
+    public Execution(
+            Reply reply, Executed.Effect effect, @Nullable Delta delta, String requestId, long fence, long undoBytes) {
+        this(reply, effect, delta, requestId, fence, undoBytes, Reply.weightBytes(reply));
+    }
 
     /** An execution that cannot be undone. */
     public Execution(Reply reply, Executed.Effect effect, @Nullable Delta delta, String requestId, long fence) {
@@ -54,20 +66,15 @@ public record Execution(
     }
 
     public Execution undoable(long bytes) {
-        return new Execution(reply, effect, delta, requestId, fence, bytes);
+        return new Execution(reply, effect, delta, requestId, fence, bytes, replyBytes);
     }
 
     public Execution durable(long fenceThen) {
-        return new Execution(reply, effect, delta, requestId, fenceThen, 0);
-    }
-
-    /** About how much memory the reply holds. */
-    public long replyBytes() {
-        return Reply.weightBytes(reply);
+        return new Execution(reply, effect, delta, requestId, fenceThen, 0, replyBytes);
     }
 
     /** About how much memory the execution holds, here and at its replica. */
     public long weightBytes() {
-        return replyBytes() + undoBytes + (delta == null ? 0 : delta.weightBytes());
+        return replyBytes + undoBytes + (delta == null ? 0 : delta.weightBytes());
     }
 }

@@ -40,12 +40,13 @@ public final class ReceiptReplies {
                 || (leftBytes > 0 && !command.readsOldValue());
     }
 
-    public static CallReceipt receiptOf(CallTicket ticket, List<Execution> executions) {
+    /** @param weightBytes of their replies together */
+    public static CallReceipt receiptOf(CallTicket ticket, List<Execution> executions, long weightBytes) {
+        if (weightBytes > MAX_WEIGHT_BYTES) {
+            return CallReceipt.unknown(ticket);
+        }
         ByteWriter writer = new ByteWriter(16 * executions.size());
         for (Execution execution : executions) {
-            if (execution.replyBytes() > MAX_WEIGHT_BYTES) {
-                return CallReceipt.unknown(ticket);
-            }
             Delta delta = execution.delta();
             ReplyFormat.write(writer, execution.reply());
             writer.writeByte(EFFECTS.indexOf(execution.effect()));

@@ -228,7 +228,7 @@ public final class CommandRunner {
                                 attempt.id,
                                 maxValueBytes,
                                 Slot.writerOf(attempt.own)));
-                LargeReplyException.unlessFits(reply, attempt.maxReplyBytes);
+                ReplyLimit.require(reply, attempt.maxReplyBytes);
                 Execution onOpenKey = keys != null && (open != null || mayFold(command, attempt, keys))
                         ? keys.take(command, reply, state, edit, attempt)
                         : null;

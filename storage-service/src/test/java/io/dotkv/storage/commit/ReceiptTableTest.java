@@ -69,7 +69,7 @@ class ReceiptTableTest {
                 Command command = Command.of(Verbs.LLEN, Key.of("k"));
 
                 assertThat(ReceiptReplies.executionsOf(
-                                ReceiptReplies.receiptOf(ticket(1, 1), ran), List.of(command, command)))
+                                ReceiptReplies.receiptOf(ticket(1, 1), ran, 1_000), List.of(command, command)))
                         .isEqualTo(ran);
             }
         }

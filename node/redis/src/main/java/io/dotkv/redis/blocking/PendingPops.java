@@ -183,8 +183,7 @@ public final class PendingPops {
         if (!present.containsAll(before)) {
             dueSweeps.set(SWEEPS);
         }
-        if (!present.isEmpty()
-                && (dueSweeps.getAndUpdate(due -> Math.max(0, due - 1)) > 0 || isQuietSweepDue())) {
+        if (!present.isEmpty() && (dueSweeps.getAndUpdate(due -> Math.max(0, due - 1)) > 0 || isQuietSweepDue())) {
             var _ = new Sweep().run().whenComplete((_, _) -> start());
         } else {
             scheduler.scheduleTick(this::sweepIfDue, PAUSE_NANOS);

@@ -23,8 +23,6 @@ final class PopWindows {
     /** The bound after a small reply, so that many small jobs share a commit. */
     private static final int SMALL_POPS = 64;
 
-    private static final long SMALL_BYTES = 64 << 10;
-
     private final Map<Key, Window> byKey = new HashMap<>();
 
     private static final class Window {
@@ -44,13 +42,17 @@ final class PopWindows {
         return window.waiting.getLast();
     }
 
-    /** After a fault all waiting pops begin, so that their errors do not come one deadline after another. */
-    void leave(Key key, Reply reply) {
+    /**
+     * After a fault all waiting pops begin, so that their errors do not come one deadline after another.
+     *
+     * @param isLarge whether the client has needed a reservation for its replies
+     */
+    void leave(Key key, Reply reply, boolean isLarge) {
         List<CompletableFuture<Void>> next = new ArrayList<>(0);
         synchronized (this) {
             Window window = Objects.requireNonNull(byKey.get(key));
             window.running--;
-            window.limit = Reply.weightBytes(reply) > SMALL_BYTES ? USUAL_POPS : SMALL_POPS;
+            window.limit = isLarge ? USUAL_POPS : SMALL_POPS;
             while (!window.waiting.isEmpty() && (window.running < window.limit || Reply.isFault(reply))) {
                 window.running++;
                 next.add(window.waiting.remove());

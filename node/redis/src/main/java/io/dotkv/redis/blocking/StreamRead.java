@@ -3,6 +3,7 @@ package io.dotkv.redis.blocking;
 import io.dotkv.commands.Allowance;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.Command;
+import io.dotkv.commands.PackedItems;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.ByteBudget;
@@ -15,7 +16,6 @@ import io.dotkv.redis.database.Scope;
 import io.dotkv.redis.session.Session;
 import io.dotkv.redis.stream.MissingGroup;
 import io.dotkv.redis.stream.StreamRequest;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -215,7 +215,7 @@ final class StreamRead implements Pop {
                                         keyAt(at),
                                         Errors.orThrow(explained(reply, keyAt(at))),
                                         !ids.get(at).equals(UNDELIVERED));
-                                return rest.hasNext() && found.bytes < Allowance.MAX_BYTES;
+                                return rest.hasNext() && found.items.sizeBytes() < Allowance.MAX_BYTES;
                             });
                 })
                 .thenApply(_ -> found.reply());
@@ -240,20 +240,18 @@ final class StreamRead implements Pop {
 
     /** The streams that were read so far, as keys and their entries for the reply. */
     private static final class Found {
-        final List<Reply> items = new ArrayList<>();
-        long bytes;
+        final PackedItems items = new PackedItems();
 
         void add(Key key, Reply ofVerb, boolean showsEmpty) {
             Reply entries = itemsOf(ofVerb).getFirst();
             if (showsEmpty || !itemsOf(entries).isEmpty()) {
                 items.add(Reply.of(key.bytes()));
                 items.add(entries);
-                bytes += Reply.weightBytes(entries);
             }
         }
 
         boolean isSmallReply() {
-            return !items.isEmpty() && bytes <= ByteBudget.SMALL_BYTES;
+            return !items.isEmpty() && items.sizeBytes() <= ByteBudget.SMALL_BYTES;
         }
 
         Reply reply() {

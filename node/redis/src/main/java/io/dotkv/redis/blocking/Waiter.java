@@ -199,7 +199,8 @@ final class Waiter {
         return session.caller()
                 .onScheduler(lines.windows().enter(first))
                 .thenCompose(_ -> session.caller().guard(this::offerFromFirst))
-                .whenComplete((reply, _) -> lines.windows().leave(first, reply));
+                .whenComplete((reply, _) -> lines.windows()
+                        .leave(first, reply, session.caller().room().expectsLarge()));
     }
 
     private CompletionStage<Reply> offerFromFirst() {

@@ -237,6 +237,11 @@ public final class ReplyRoom {
         expectedBytes = Math.max(before, replyBytes + replyBytes / 2);
     }
 
+    /** Whether the client's recent replies have needed a reservation. */
+    public boolean expectsLarge() {
+        return expectedBytes > databases.freeBytes();
+    }
+
     /** Lets the expectation fade, so that it covers about a dozen calls. */
     void called() {
         long bytes = expectedBytes;

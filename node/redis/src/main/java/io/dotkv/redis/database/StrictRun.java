@@ -199,7 +199,7 @@ final class StrictRun implements Keyspace {
         for (long bytes = 0;
                 all.size() < commands.size() && bytes < Group.MAX_BYTES && computedNanos < MAX_NANOS / 100; ) {
             all.add(execute(commands.get(all.size())));
-            bytes += Reply.weightBytes(all.getLast().reply());
+            bytes += all.getLast().weightBytes();
         }
         return all;
     }
@@ -227,7 +227,7 @@ final class StrictRun implements Keyspace {
             String name = origin;
             effects.add(() -> databases.executed(caller, database, command, executed, name));
             hold(command.sizeBytes()
-                    + Reply.weightBytes(executed.reply())
+                    + executed.weightBytes()
                     + Math.max(0, value.string().length() - lengthBefore));
         }
         return executed;

@@ -2,7 +2,6 @@ package io.dotkv.redis.program;
 
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
-import io.dotkv.commands.Reply;
 import io.dotkv.commands.verbs.Removal;
 import io.dotkv.kernel.Key;
 import io.dotkv.replication.api.StagedWrites;
@@ -84,9 +83,7 @@ final class UncommittedChanges {
     }
 
     private void holdBack(Command command, Executed executed, @Nullable String origin) {
-        holdBack(
-                new Announcement.Change(command, executed, origin),
-                command.sizeBytes() + Reply.weightBytes(executed.reply()));
+        holdBack(new Announcement.Change(command, executed, origin), command.sizeBytes() + executed.weightBytes());
     }
 
     /**

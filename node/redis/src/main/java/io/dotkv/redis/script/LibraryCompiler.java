@@ -23,6 +23,9 @@ final class LibraryCompiler {
 
     static final int MAX_NAME_BYTES = 256;
 
+    /** The memory of a word of a declaration, beside its bytes. */
+    private static final int WORD_BYTES = 32;
+
     private static final String NAME = "name=";
     private static final String TIMEOUT = "ERR FUNCTION LOAD timeout";
 
@@ -86,11 +89,16 @@ final class LibraryCompiler {
     /** Reads what {@code registry.lua} has collected. */
     private static List<Declaration> declarations(Reply reply) {
         CommandException.unless(!Errors.hasCode(reply, ScriptBudget.COMPUTED_TOO_LONG), TIMEOUT);
-        CommandException.unless(
-                Reply.weightBytes(reply) <= 2L * FunctionCatalog.MAX_BYTES, "ERR " + FunctionCatalog.TOO_LARGE);
-        return items(Errors.orThrow(reply))
+        List<List<Bytes>> declared = items(Errors.orThrow(reply))
                 .map(each ->
                         items(each).map(word -> ((Reply.Bulk) word).bytes()).toList())
+                .toList();
+        long bytes = declared.stream()
+                .flatMap(List::stream)
+                .mapToLong(word -> WORD_BYTES + word.length())
+                .sum();
+        CommandException.unless(bytes <= 2L * FunctionCatalog.MAX_BYTES, "ERR " + FunctionCatalog.TOO_LARGE);
+        return declared.stream()
                 .map(words -> new Declaration(
                         text(words.getFirst()),
                         words.get(1),

@@ -2,14 +2,19 @@ package io.dotkv.redis.tracking;
 
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.ByteBudget;
+import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.session.Inbox;
 import io.dotkv.redis.session.Session;
 import java.util.List;
+import java.util.Set;
 
 /** The connection that gets the invalidations of a tracking client: its own, or another one of the same node. */
 final class Recipient {
 
     private static final Reply CHANNEL = Reply.text("__redis__:invalidate");
+
+    /** The memory of a key or a message, beside its bytes. */
+    private static final int KEY_BYTES = 32;
 
     private final Session tracking;
     private final Session target;
@@ -28,16 +33,23 @@ final class Recipient {
         return isBroken;
     }
 
-    /**
-     * On the scheduler of the tracking session.
-     *
-     * @param keys an array, or nil for all keys
-     */
-    void send(Reply keys) {
+    /** Invalidates all keys. On the scheduler of the tracking session. */
+    void sendAll() {
+        send(Reply.NIL, 0);
+    }
+
+    /** On the scheduler of the tracking session. */
+    void send(Set<Bytes> keys) {
+        send(
+                Reply.array(keys.stream().map(Reply::of).toList()),
+                keys.stream().mapToLong(key -> KEY_BYTES + key.length()).sum());
+    }
+
+    private void send(Reply message, long keyBytes) {
         if (target.equals(tracking)) {
-            push(keys);
+            push(message);
         } else {
-            inbox.add(keys, Reply.weightBytes(keys));
+            inbox.add(message, KEY_BYTES + keyBytes);
         }
     }
 

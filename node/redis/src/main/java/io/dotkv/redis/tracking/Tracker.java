@@ -279,7 +279,7 @@ public final class Tracker implements ReadListener {
             if (forgets) {
                 table.forgetAll(this);
             }
-            recipient.send(Reply.NIL);
+            recipient.sendAll();
             return;
         }
         // As in Redis, a message has one key that was read, or all keys of one prefix.
@@ -293,7 +293,7 @@ public final class Tracker implements ReadListener {
             if (forgets && mode.choice() != Choice.BCAST) {
                 names.forEach(name -> table.forget(this, name));
             }
-            recipient.send(Reply.array(names.stream().map(Reply::of).toList()));
+            recipient.send(names);
         }
     }
 

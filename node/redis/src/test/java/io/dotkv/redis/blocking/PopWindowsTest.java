@@ -3,7 +3,6 @@ package io.dotkv.redis.blocking;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.commands.Reply;
-import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,22 +18,23 @@ class PopWindowsTest {
 
     @Test
     void largeJobsArePoppedEightAtATimeAndDelayNoOtherKey() {
-        assertThat(begunAfter(Reply.of(Bytes.wrap(new byte[100_000])))).isEqualTo(1 + 8);
+        assertThat(begunAfter(Reply.text("job"), true)).isEqualTo(1 + 8);
         assertThat(windows.enter(Key.of("other"))).isDone();
     }
 
     @Test
     void aSmallReplyLetsMorePopsBegin() {
-        assertThat(begunAfter(Reply.NIL_ARRAY)).isEqualTo(1 + 64);
+        assertThat(begunAfter(Reply.NIL_ARRAY, false)).isEqualTo(1 + 64);
     }
 
     @Test
     void aFaultLetsAllPopsBegin() {
-        assertThat(begunAfter(Reply.Failed.notApplied("No majority answers."))).isEqualTo(300);
+        assertThat(begunAfter(Reply.Failed.notApplied("No majority answers."), false))
+                .isEqualTo(300);
     }
 
-    private long begunAfter(Reply reply) {
-        windows.leave(QUEUE, reply);
+    private long begunAfter(Reply reply, boolean isLarge) {
+        windows.leave(QUEUE, reply, isLarge);
         return pops.stream().takeWhile(CompletableFuture::isDone).count();
     }
 }

@@ -21,6 +21,7 @@ import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.cache.Caches;
 import io.dotkv.storage.collection.CommandRunner;
 import io.dotkv.storage.collection.EarlyExpiries;
+import io.dotkv.storage.collection.ReplyLimit;
 import io.dotkv.storage.commit.BatchPorts;
 import io.dotkv.storage.commit.HomeBatches;
 import io.dotkv.storage.hold.Holders;
@@ -182,13 +183,11 @@ public final class CommandCalls {
      */
     @SuppressWarnings("ReferenceEquality")
     private boolean runAtOnce(StorageState state, Requests.Execute request, List<Execution> done, boolean cachedOnly) {
-        long bytes = 0;
-        for (Execution earlier : done) {
-            bytes += Reply.weightBytes(earlier.reply());
-        }
+        ReplyLimit replies = new ReplyLimit(request.maxReplyBytes());
+        done.forEach(replies::add);
         while (done.size() < request.requests().size()) {
             KeyRequest next = request.requests().get(done.size());
-            if (bytes > Math.min(CommandTask.ANSWER_BYTES, request.maxReplyBytes())
+            if (replies.isReached()
                     || !(CommandTask.find(state, request, next.key()) instanceof StorageState.Found found)) {
                 break;
             }
@@ -204,14 +203,13 @@ public final class CommandCalls {
             if (reply == null || !EpochCalls.admits(found, request)) {
                 break;
             }
-            long more = Reply.weightBytes(reply);
-            if (more > request.maxReplyBytes()) {
+            Execution read = Execution.unchanged(reply);
+            if (!replies.tryAdd(read)) {
                 break;
             }
-            bytes += more;
-            done.add(Execution.unchanged(reply));
+            done.add(read);
             if (next instanceof Command command) {
-                shared.caches().ran(command, id, done.getLast());
+                shared.caches().ran(command, id, read);
             }
         }
         return false;

@@ -18,7 +18,7 @@ import io.dotkv.storage.api.Vote;
 import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.cache.Caches;
-import io.dotkv.storage.collection.LargeReplyException;
+import io.dotkv.storage.collection.ReplyLimit;
 import io.dotkv.storage.commit.HomeBatches;
 import io.dotkv.storage.commit.TentativeBatch;
 import io.dotkv.storage.hold.Blocker;
@@ -49,9 +49,6 @@ import org.jspecify.annotations.Nullable;
  * call, whose program commits later: the task then does not wait for the changes of that program.
  */
 final class CommandTask implements Task {
-
-    /** No further command begins once the replies and changes have this many bytes. */
-    static final long ANSWER_BYTES = 1 << 20;
 
     /** Larger replies do not wait for a group, which would hold all their memory at once. */
     private static final long GROUPED_BYTES = 64 << 10;
@@ -205,12 +202,14 @@ final class CommandTask implements Task {
         steps.beginTurn(batch);
         Refusal refusal = null;
         long bytes = 0;
-        long replyBytes = 0;
+        ReplyLimit replies = new ReplyLimit(request.maxReplyBytes());
+        long receiptBytes = 0;
         int work = 0;
-        while (done.size() < request.requests().size() && bytes < ANSWER_BYTES && work < Requests.Execute.STEPS) {
+        while (done.size() < request.requests().size()
+                && bytes < ReplyLimit.ANSWER_BYTES
+                && work < Requests.Execute.STEPS) {
             KeyRequest command = request.requests().get(done.size());
-            if (replyBytes >= request.maxReplyBytes()
-                    || (ticket != null && !ReceiptReplies.hasRoomFor(command, replyBytes))) {
+            if (replies.isReached() || (ticket != null && !ReceiptReplies.hasRoomFor(command, replies.bytes()))) {
                 break;
             }
             StorageState.Lookup lookup = find(state, request, command.key());
@@ -228,12 +227,13 @@ final class CommandTask implements Task {
             if (done.size() == before) {
                 break;
             }
+            replies.add(done.getLast());
+            receiptBytes = before == 0 || command.writes() ? replies.bytes() : receiptBytes;
             if (Reply.hasCause(done.getLast().reply(), Reply.Cause.TOO_LONG)) {
                 // The Redis port runs a long command in steps, and the next commands must not overtake it.
                 break;
             }
             bytes += done.getLast().weightBytes();
-            replyBytes += done.getLast().replyBytes();
             work += stepsOf(command, done.getLast());
         }
         if (done.isEmpty() && refusal != null) {
@@ -243,12 +243,12 @@ final class CommandTask implements Task {
             latchExpiriesBeforeWait = state.latchExpiries();
             awaited.await(this::resume);
         } else if (batch != null && steps.hasJoined()) {
-            first.shard().holdReplies(replyBytes);
-            answerAfter(batch);
+            first.shard().holdReplies(replies.bytes());
+            answerAfter(batch, receiptBytes);
             return null;
         } else if (steps.awaitsBatch()) {
-            first.shard().holdReplies(replyBytes);
-        } else if (shards.size() == 1 && mayOvertake() && replyBytes <= GROUPED_BYTES) {
+            first.shard().holdReplies(replies.bytes());
+        } else if (shards.size() == 1 && mayOvertake() && replies.bytes() <= GROUPED_BYTES) {
             first.shard().answerInGroup(this);
         } else {
             answerDone();
@@ -257,7 +257,7 @@ final class CommandTask implements Task {
     }
 
     /** A call whose batch is void has changed nothing, so its coordinator may send it again. */
-    private void answerAfter(TentativeBatch batch) {
+    private void answerAfter(TentativeBatch batch, long receiptBytes) {
         replicas.forEach(batch::uses);
         if (steps.awaitsBatch()) {
             batch.leaveLate();
@@ -266,7 +266,7 @@ final class CommandTask implements Task {
         boolean hasChanged = Iterables.any(done, Execution::hasWritten);
         var _ = batch.join(
                         ticket != null && hasChanged
-                                ? List.of(ReceiptReplies.receiptOf(ticket, untilLastWrite()))
+                                ? List.of(ReceiptReplies.receiptOf(ticket, untilLastWrite(), receiptBytes))
                                 : List.of(),
                         request.deadlineNanos())
                 .thenAccept(end -> answer.complete(
@@ -329,7 +329,7 @@ final class CommandTask implements Task {
         } catch (NotServedException e) {
             e.damaged().ifPresent(shared.quarantine::note);
             return state.refuseHere(e.reason(), String.valueOf(e.getMessage())).because(e.refusalCause());
-        } catch (LargeReplyException e) {
+        } catch (ReplyLimit.ExceededException e) {
             return e.refusal(state.placement());
         } catch (DamagedDataException e) {
             return state.damaged(e);
