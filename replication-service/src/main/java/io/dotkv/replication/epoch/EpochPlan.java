@@ -142,7 +142,7 @@ record EpochPlan(PromiseTally tally, Step step, int home) {
                         ? new EpochRequest(partition(), Action.RESIGN, inForce)
                         : null;
             case PROPOSE -> {
-                // A proposal that cannot win would only make some replicas refuse the deltas of the present home.
+                // A proposal that cannot win would only make some replicas refuse the batches of the present home.
                 long willing = tally.which(each -> !each.isLeased() || inherits(each, isHandedOver));
                 boolean wins = (willing >>> home & 1) != 0
                         && tally.electorate().joint().isReachedBy(willing);

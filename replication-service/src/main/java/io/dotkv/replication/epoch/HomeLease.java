@@ -8,8 +8,8 @@ import java.util.List;
  * What one coordinator knows of the home of one partition. Two rules keep acknowledged commands from conflicting:
  *
  * <ol>
- *   <li>A reply is given only if the command's epoch still counts when its change is at a majority. A running lease
- *       shows that, and so does a poll that has begun afterwards.
+ *   <li>A reply is given only if the command's epoch still counts. The commit of its batch shows that. For a command
+ *       that changes nothing, a running lease shows it, and so does a poll that has begun afterwards.
  *   <li>A command is sent to a home only if that home has all events that a majority had after the epoch was
  *       established. By the first rule, these include each acknowledged change of the epochs that have ended.
  * </ol>

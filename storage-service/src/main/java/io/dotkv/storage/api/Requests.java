@@ -415,8 +415,8 @@ public final class Requests {
         /** Which retries the replica has to expect. Each constant includes the cases of the constants before it. */
         public enum Retries {
             /**
-             * Nobody retries. The client has not chosen the id, so it cannot send the id again. The replica is on the
-             * coordinator's own node, so the two fail together.
+             * Nobody retries. The client has not chosen the id, so it cannot send the id again. The call is batched,
+             * so a receipt replaces a lost answer, or the replica is on the coordinator's own node and fails with it.
              */
             NONE,
             /** Another replica may get a retry, so the changes are stored with their ids. */

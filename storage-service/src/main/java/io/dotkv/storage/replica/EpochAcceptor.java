@@ -119,7 +119,7 @@ public final class EpochAcceptor {
         return gate != Gate.OPEN && clock.monotonicNanos() - drainUntilNanos < 0;
     }
 
-    /** Whether a later promise has ended the epoch, so that its deltas are not confirmed. */
+    /** Whether a later promise has ended the epoch. Only coordinators of format 8 send deltas with an epoch. */
     public boolean hasEnded(HomeEpoch epoch) {
         return epoch.isEndedBy(epochs);
     }
