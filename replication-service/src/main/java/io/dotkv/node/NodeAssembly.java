@@ -13,6 +13,7 @@ import io.dotkv.gossip.api.GossipPorts;
 import io.dotkv.gossip.api.GossipSettings;
 import io.dotkv.gossip.api.GossipTransport;
 import io.dotkv.gossip.local.LocalGossip;
+import io.dotkv.kernel.HeapPool;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.Scheduler;
@@ -65,7 +66,8 @@ public final class NodeAssembly implements AutoCloseable {
             Scheduler watches,
             Executor planner,
             Supplier<RandomSource> random,
-            Consumer<Throwable> fatal) {}
+            Consumer<Throwable> fatal,
+            HeapPool heap) {}
 
     /** The cluster layer has stopped: its state cannot be saved, or the node is a member no more. */
     public static final class ClusterStoppedException extends IllegalStateException {
@@ -86,6 +88,7 @@ public final class NodeAssembly implements AutoCloseable {
                 identity,
                 settings,
                 new StoragePorts(process.clock, process.random.get(), machineBoot, workers, process.fatal));
+        process.heap.count(storage::heldBytes);
         onClose(storage::close);
         return storage;
     }
@@ -147,7 +150,8 @@ public final class NodeAssembly implements AutoCloseable {
                         process.random.get(),
                         settings,
                         why -> process.fatal.accept(new IllegalStateException(why)),
-                        links));
+                        links,
+                        process.heap));
         onClose(replication::close);
         return replication;
     }

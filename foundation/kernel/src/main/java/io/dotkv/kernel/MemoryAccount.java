@@ -12,12 +12,13 @@ import org.jspecify.annotations.Nullable;
  * <p>A reservation is granted while the account is within its limit. The one that takes it beyond the limit has the
  * <i>overdraft</i>: it alone may go on growing, until it is empty or the account is within its limit again. So requests
  * that each hold a part never wait for each other for good, and grants exceed the limit by at most one request.
- * ScyllaDB admits its reads in the same way.
+ * ScyllaDB admits its reads in the same way. While the {@link HeapPool} is full, only those may grow that hold a part.
  *
  * <p>Any thread. A wait ends on the thread that has made room, outside of the lock.
  */
 public final class MemoryAccount {
     private final long maxBytes;
+    private final HeapPool pool;
     private final LinkedHashSet<Claimant> waiting = new LinkedHashSet<>();
     private volatile long heldBytes;
     private int holders;
@@ -26,7 +27,12 @@ public final class MemoryAccount {
     private record Claimant(Reservation reservation, long bytes, CompletableFuture<Void> granted) {}
 
     public MemoryAccount(long maxBytes) {
+        this(maxBytes, HeapPool.unbounded());
+    }
+
+    MemoryAccount(long maxBytes, HeapPool pool) {
         this.maxBytes = maxBytes;
+        this.pool = pool;
     }
 
     public long maxBytes() {
@@ -39,11 +45,15 @@ public final class MemoryAccount {
 
     /** Whether a new reservation would have to wait. */
     public boolean isFull() {
+        return isExceeded() || !pool.admits(heldBytes, maxBytes);
+    }
+
+    private boolean isExceeded() {
         return heldBytes > maxBytes;
     }
 
     public boolean isHalfFull() {
-        return heldBytes > maxBytes / 2;
+        return heldBytes > maxBytes / 2 || !pool.admits(heldBytes, maxBytes);
     }
 
     public synchronized int waiters() {
@@ -55,9 +65,10 @@ public final class MemoryAccount {
         while (!waiting.isEmpty() && waiting.getFirst().reservation.tryGrowTo(waiting.getFirst().bytes)) {
             granted.add(waiting.removeFirst());
         }
-        // A further wait of the overdraft must not stay behind those who wait for its end.
-        if (overdraft != null && !granted.isEmpty()) {
-            waiting.removeIf(each -> each.reservation.tryGrowTo(each.bytes) && granted.add(each));
+        // Those who hold a part must not stay behind those who wait for their end.
+        if (!isExceeded() || (overdraft != null && !granted.isEmpty())) {
+            waiting.removeIf(each ->
+                    each.reservation.ownBytes > 0 && each.reservation.tryGrowTo(each.bytes) && granted.add(each));
         }
         return granted;
     }
@@ -80,11 +91,11 @@ public final class MemoryAccount {
                 return true;
             }
             synchronized (MemoryAccount.this) {
-                if (isFull() && !equals(overdraft)) {
+                if (ownBytes == 0 ? isFull() : isExceeded() && !equals(overdraft)) {
                     return false;
                 }
                 count(Math.max(bytes, ownBytes));
-                overdraft = isFull() ? this : null;
+                overdraft = isExceeded() ? this : null;
                 return true;
             }
         }
@@ -116,7 +127,7 @@ public final class MemoryAccount {
             List<Claimant> granted;
             synchronized (MemoryAccount.this) {
                 count(bytes);
-                if (!isFull() || (bytes == 0 && equals(overdraft))) {
+                if (!isExceeded() || (bytes == 0 && equals(overdraft))) {
                     overdraft = null;
                 }
                 granted = waiting.isEmpty() ? List.of() : grantWaiting();

@@ -12,7 +12,9 @@ import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Test;
 
 class MemoryAccountTest {
-    private final MemoryAccount account = new MemoryAccount(100);
+    private final HeapPool pool = new HeapPool(1_000);
+    private final MemoryAccount account = pool.account(100);
+    private final ByteBudget other = pool.budget(1_000);
 
     @Test
     void waitsEndInTheirOrderAndACancelledOneTakesNothing() {
@@ -30,7 +32,22 @@ class MemoryAccountTest {
         assertThat(account.heldBytes()).isEqualTo(1);
     }
 
-    @RepeatedTest(20)
+    @Test
+    void inAFullPoolNewReservationsWaitBeyondAnEighthAndOthersGrow() {
+        other.add(1_000);
+        Reservation first = account.new Reservation();
+        assertThat(first.tryGrowTo(13)).isTrue();
+
+        CompletableFuture<Void> second = account.new Reservation().growTo(1);
+
+        assertThat(first.tryGrowTo(50)).isTrue();
+        assertThat(first.isInTheWay()).isTrue();
+        assertThat(second).isNotDone();
+        first.release();
+        assertThat(second).isCompleted();
+    }
+
+    @RepeatedTest(200)
     void requestsThatGrowInStepsAllEndAndExceedTheLimitByOneAtMost(RepetitionInfo seed) {
         SplittableRandom random = new SplittableRandom(seed.getCurrentRepetition());
         List<Reservation> ready = new ArrayList<>();
@@ -39,6 +56,7 @@ class MemoryAccountTest {
             ready.add(account.new Reservation());
         }
         while (!ready.isEmpty()) {
+            other.add(random.nextInt(900, 1_100) - other.heldBytes());
             Reservation next = ready.remove(random.nextInt(ready.size()));
             if (next.bytes() >= 1 + random.nextInt(130)) {
                 next.release();

@@ -2,6 +2,7 @@ package io.dotkv.launcher.node;
 
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.ClientMemory;
+import io.dotkv.kernel.HeapPool;
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.replication.api.ClientApi;
@@ -40,22 +41,27 @@ import java.util.function.Supplier;
  * @param self this node, as its cluster layer has shown it
  */
 record ClientServices(
-        NodeSettings settings, Ports ports, NodeMetrics metrics, ClientMemory memory, Supplier<NodeIdentity> self) {
+        NodeSettings settings,
+        Ports ports,
+        NodeMetrics metrics,
+        HeapPool heap,
+        ClientMemory memory,
+        Supplier<NodeIdentity> self) {
     /** @param api is that of every protocol */
     record Offered(ClientApi api, TransferGrpcService transfer, List<LayerService> services, LongSupplier callNanos) {}
 
     Offered of(LocalReplication local, Diagnostics diagnostics) {
         Clock clock = ports.clock();
-        ByteBudget answers = new ByteBudget(settings.memory().waitingAnswerBytes());
+        ByteBudget answers = heap.budget(settings.memory().waitingAnswerBytes());
         OperationMetrics measured = metrics.operations();
-        ByteBudget batches = new ByteBudget(settings.memory().batchBytes());
+        ByteBudget batches = heap.budget(settings.memory().batchBytes());
         ClientApi api = new ClientWrappers(diagnostics, ports.security(), measured, batches, local::resolve)
                 .around(new LocalClientApi(local, clock));
         StreamBudget streams = new StreamBudget(settings.memory().unsentStreamBytes(), clock, ports.watches());
         metrics.observeUnsentStreams(streams::heldBytes);
         Rpcs rpcs =
                 new Rpcs(api, NodeSecurity::caller, clock, rpcSettings(diagnostics.live()), streams, measured::failed);
-        ByteBudget postponed = new ByteBudget(settings.memory().postponedReadBytes());
+        ByteBudget postponed = heap.budget(settings.memory().postponedReadBytes());
         Pipelines pipelines =
                 new Pipelines(rpcs, memory, answers, postponed, ports.loops()::current, ports.scheduler());
         UnreadStreams unread = new UnreadStreams(ports.scheduler());

@@ -19,6 +19,7 @@ import io.dotkv.gossip.grpc.RemoteGossip;
 import io.dotkv.gossip.local.LocalGossip;
 import io.dotkv.gossip.system.FileGenerationStore;
 import io.dotkv.kernel.ClientMemory;
+import io.dotkv.kernel.HeapPool;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.PartitionRules;
@@ -79,6 +80,7 @@ final class Layers {
     private final NodeSettings settings;
     private final Ports ports;
     private final NodeMetrics metrics;
+    private final HeapPool heap;
     private final ClientMemory clientMemory;
     private LongSupplier callNanos = () -> 0;
     private final NodeAssembly assembly;
@@ -106,10 +108,12 @@ final class Layers {
         this.settings = settings;
         this.ports = ports;
         this.metrics = metrics;
+        this.heap = new HeapPool(settings.memory().poolBytes());
         this.clientMemory = new ClientMemory(
-                settings.memory().clientRequestBytes(), settings.memory().clientReplyBytes());
+                heap.account(settings.memory().clientRequestBytes()),
+                heap.account(settings.memory().clientReplyBytes()));
         this.assembly = new NodeAssembly(new NodeAssembly.ProcessPorts(
-                ports.clock(), ports.scheduler(), ports.watches(), ports.planner(), ports::random, fatal));
+                ports.clock(), ports.scheduler(), ports.watches(), ports.planner(), ports::random, fatal, heap));
         ExchangeSettings defaults = ExchangeSettings.defaults();
         this.exchange =
                 defaults.with(defaults.inFlight().withBytes(settings.memory().exchangeBytes()));
@@ -266,6 +270,10 @@ final class Layers {
     /** How long the current call of a client may take. */
     LongSupplier callNanos() {
         return callNanos;
+    }
+
+    HeapPool heap() {
+        return heap;
     }
 
     ClientMemory clientMemory() {
@@ -428,7 +436,7 @@ final class Layers {
                 local::limitScans,
                 local::limitScrub);
         ClientServices.Offered offered =
-                new ClientServices(settings, ports, metrics, clientMemory, this::self).of(local, diagnostics);
+                new ClientServices(settings, ports, metrics, heap, clientMemory, this::self).of(local, diagnostics);
         clientApi = offered.api();
         transferService = offered.transfer();
         callNanos = offered.callNanos();
@@ -445,6 +453,7 @@ final class Layers {
     private void buildBus(Cluster members, LocalReplication local) {
         Bus own = new Bus(
                 new BusPorts(settings.name(), ports.clock(), ports.watches(), channels::replication),
+                heap,
                 settings.memory().busBytes(),
                 settings.keyspaceEvents());
         bus = own;

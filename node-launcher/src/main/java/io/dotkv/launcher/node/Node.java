@@ -106,7 +106,8 @@ final class Node {
             HttpServices.addTo(server, settings, layers.replication());
             this.redis = settings.redis().map(_ -> new RedisServices(settings, ports, layers, server));
             redis.ifPresent(port -> port.observeBy(metrics));
-            metrics.observe(server.memory());
+            layers.heap().count(server::connectionBytes);
+            metrics.observe(server.memory(), layers.heap());
             metrics.observeSpans(layers.spans()::totals);
         } catch (IOException | RuntimeException e) {
             // An engine in memory has loaded its data, and saves the data again only when it is closed.

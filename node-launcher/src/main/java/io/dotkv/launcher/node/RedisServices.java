@@ -114,7 +114,7 @@ final class RedisServices {
         this.unconfirmed = choice.redelivering().isEmpty()
                 ? null
                 : new UnconfirmedPops(layer, unchecked, choice.redelivering(), ports.scheduler(), ports.random());
-        Observation observation = new Observation(layers.bus(), settings.memory());
+        Observation observation = new Observation(layers.bus(), layers.heap(), settings.memory());
         LocalStorage storage = layers.storage();
         Sessions sessions = new Sessions(
                 databases, commands, observation, scripts, number -> storage != null && storage.isFull(number));
@@ -154,7 +154,7 @@ final class RedisServices {
         layers.transferService().serve(new SessionLibraryLoader(sessions, ports::loopHere));
         DataCommands.addTo(sessions, lines, pending, unconfirmed, layers.bus().bookmarks(), layers::replicas);
 
-        new PubSubCommands(layers.bus(), settings.memory().inboxBytes()).addTo(commands);
+        new PubSubCommands(layers.bus(), layers.heap().budget(settings.memory().inboxBytes())).addTo(commands);
 
         this.sentinel = new LocalSentinel(layers.bus(), port, facts, choice.sentinel(), ports.watches());
         ConnectionCommands.addTo(commands, port, facts, parameters(facts, events), observation, sentinel);

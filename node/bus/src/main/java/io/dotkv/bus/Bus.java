@@ -3,6 +3,7 @@ package io.dotkv.bus;
 import io.dotkv.cluster.api.Member;
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.HeapPool;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.ports.Subscription;
 import io.dotkv.proto.bus.v1.Space;
@@ -53,14 +54,14 @@ public final class Bus implements AutoCloseable {
      *     for messages that wait. Messages that wait for other regions take up to an eighth more
      * @param eventLetters the classes of keyspace notifications until a client sets others
      */
-    public Bus(BusPorts ports, long bytes, String eventLetters) {
+    public Bus(BusPorts ports, HeapPool heap, long bytes, String eventLetters) {
         clock = ports.clock();
-        local = new LocalListeners(new ByteBudget(bytes / 4), demand);
+        local = new LocalListeners(heap.budget(bytes / 4), demand);
         setting = new EventSetting(eventLetters);
         links = new BusLinks(ports, local, setting);
-        unsent = new ByteBudget(bytes / 4);
+        unsent = heap.budget(bytes / 4);
         bookmarks = new BusBookmarks(ports, links);
-        BusSession.Rooms rooms = new BusSession.Rooms(new ByteBudget(bytes / 2), unsent, new ByteBudget(bytes / 8));
+        BusSession.Rooms rooms = new BusSession.Rooms(heap.budget(bytes / 2), unsent, heap.budget(bytes / 8));
         service = new BusGrpcService(ports, rooms, bookmarks, demand, heard -> {
             // Each node that has it tells those that start later.
             if (setting.merge(heard.getEventClasses())) {

@@ -6,6 +6,7 @@ import io.dotkv.cluster.api.Addresses;
 import io.dotkv.cluster.api.Health;
 import io.dotkv.cluster.api.Member;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.HeapPool;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.simulated.SimulatedTime;
 import io.dotkv.proto.bus.v1.Space;
@@ -82,7 +83,11 @@ final class BusTest {
     }
 
     private Bus bus(String name) {
-        return new Bus(new BusPorts(new NodeId(name), time, time, (node, _) -> new Pausable(node.name())), 4 << 20, "");
+        return new Bus(
+                new BusPorts(new NodeId(name), time, time, (node, _) -> new Pausable(node.name())),
+                HeapPool.unbounded(),
+                4 << 20,
+                "");
     }
 
     private static Member member(String name, long incarnation, Health health) {

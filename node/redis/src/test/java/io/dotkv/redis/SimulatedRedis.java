@@ -15,6 +15,7 @@ import io.dotkv.commands.Reply;
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.ClientMemory;
+import io.dotkv.kernel.HeapPool;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.simulated.SimulatedTime;
@@ -309,7 +310,7 @@ public final class SimulatedRedis implements AutoCloseable {
         }
         pending.add(startPendingPops(node, sessions.databases()));
         DataCommands.addTo(sessions, lines, pending.getLast(), pops, bus.bookmarks(), NAMES::size);
-        new PubSubCommands(bus, 1 << 20).addTo(sessions.commands());
+        new PubSubCommands(bus, new ByteBudget(1 << 20)).addTo(sessions.commands());
         sessions.commands().add(CommandSpec.local("ping", 1, Handler.immediate((_, _) -> new Reply.Status("PONG"))));
         sessions.commands()
                 .add(CommandSpec.program(
@@ -385,6 +386,7 @@ public final class SimulatedRedis implements AutoCloseable {
     private Bus newBus(String name) {
         Bus bus = new Bus(
                 new BusPorts(new NodeId(name), time, time, (_, to) -> Objects.requireNonNull(wires.get(to))),
+                HeapPool.unbounded(),
                 4 << 20,
                 "");
         String address = InProcessServerBuilder.generateName();

@@ -221,6 +221,11 @@ public final class NodeServer {
         return ofClients;
     }
 
+    /** The heap of the open connections. */
+    public long connectionBytes() {
+        return gate.open() * MemoryPlan.CONNECTION_BYTES;
+    }
+
     /** How many connections were refused for being over a limit. */
     public long rejectedConnections() {
         return gate.rejected();

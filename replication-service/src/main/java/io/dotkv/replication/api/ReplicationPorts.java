@@ -1,5 +1,6 @@
 package io.dotkv.replication.api;
 
+import io.dotkv.kernel.HeapPool;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.Scheduler;
@@ -24,7 +25,8 @@ public record ReplicationPorts(
         RandomSource random,
         ReplicationSettings settings,
         Consumer<String> onFatal,
-        LinkTransport links) {
+        LinkTransport links,
+        HeapPool heap) {
 
     /** For a layer that reaches no other region. */
     public ReplicationPorts(
@@ -35,6 +37,6 @@ public record ReplicationPorts(
             RandomSource random,
             ReplicationSettings settings,
             Consumer<String> onFatal) {
-        this(clock, scheduler, watches, planner, random, settings, onFatal, LinkTransport.NONE);
+        this(clock, scheduler, watches, planner, random, settings, onFatal, LinkTransport.NONE, HeapPool.unbounded());
     }
 }

@@ -1,6 +1,7 @@
 package io.dotkv.replication.coordinate;
 
 import io.dotkv.kernel.ByteBudget;
+import io.dotkv.kernel.HeapPool;
 import io.dotkv.kernel.MemoryAccount;
 import java.util.LinkedHashSet;
 import java.util.concurrent.CompletableFuture;
@@ -9,9 +10,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Admits requests up to a limit on their number and bytes, and lets others wait in line. Small requests may exceed the
- * bytes by an eighth, and pass the line. A request that is admitted leaves when it is answered, and is done when the
- * last of its calls to storages has ended, which may be later: a replica that hangs must not keep out requests that the
- * others can answer.
+ * bytes by an eighth, and pass the line. All wait while the {@link HeapPool} is full. A request that is admitted leaves
+ * when it is answered, and is done when the last of its calls to storages has ended, which may be later: a replica that
+ * hangs must not keep out requests that the others can answer.
  *
  * <p>Any thread.
  */
@@ -19,20 +20,27 @@ public final class RequestAdmission {
     private static final int MAX_WAITING = 10_000;
 
     private final LinkedHashSet<WaitingRequest<?>> line = new LinkedHashSet<>();
-    private long waitingBytes;
+    private final ByteBudget waitingBytes;
     private volatile boolean hasLine;
     private volatile int maxRequests;
     private final AtomicInteger requests = new AtomicInteger();
     private final ByteBudget bytes;
     private final MemoryAccount replies;
+    private final HeapPool pool;
     private final AtomicInteger running = new AtomicInteger();
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
     private volatile boolean closed;
 
     public RequestAdmission(int maxRequests, long maxBytes) {
+        this(maxRequests, maxBytes, HeapPool.unbounded());
+    }
+
+    public RequestAdmission(int maxRequests, long maxBytes, HeapPool pool) {
         this.maxRequests = maxRequests;
-        this.bytes = new ByteBudget(maxBytes);
-        this.replies = new MemoryAccount(maxBytes / 2);
+        this.pool = pool;
+        this.bytes = pool.budget(maxBytes);
+        this.waitingBytes = pool.budget(maxBytes);
+        this.replies = pool.account(maxBytes / 2);
     }
 
     /** For the replies to admitted commands whose callers have reserved nothing. */
@@ -54,7 +62,7 @@ public final class RequestAdmission {
     }
 
     private boolean take(long requestBytes) {
-        if (requests.incrementAndGet() <= maxRequests) {
+        if (requests.incrementAndGet() <= maxRequests && pool.admits(bytes.heldBytes(), bytes.maxBytes())) {
             if (requestBytes <= ByteBudget.SMALL_BYTES
                     && bytes.heldBytes() + requestBytes - bytes.maxBytes() <= bytes.maxBytes() / 8) {
                 bytes.add(requestBytes);
@@ -70,11 +78,11 @@ public final class RequestAdmission {
     /** False if the line is full too, or if the request could never fit. */
     boolean join(WaitingRequest<?> request) {
         synchronized (line) {
-            if (line.size() == MAX_WAITING || waitingBytes + request.sizeBytes > bytes.maxBytes()) {
+            if (line.size() == MAX_WAITING || waitingBytes.heldBytes() + request.sizeBytes > bytes.maxBytes()) {
                 return false;
             }
             line.add(request);
-            waitingBytes += request.sizeBytes;
+            waitingBytes.add(request.sizeBytes);
             hasLine = true;
         }
         admitWaiting();
@@ -93,7 +101,7 @@ public final class RequestAdmission {
     private boolean remove(WaitingRequest<?> request) {
         synchronized (line) {
             boolean wasWaiting = line.remove(request);
-            waitingBytes -= wasWaiting ? request.sizeBytes : 0;
+            waitingBytes.release(wasWaiting ? request.sizeBytes : 0);
             hasLine = !line.isEmpty();
             return wasWaiting;
         }

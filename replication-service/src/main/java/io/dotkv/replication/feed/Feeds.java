@@ -55,6 +55,11 @@ public final class Feeds {
         this.shared = new Feed.Shared(port, scheduler, keys, groups, poller, new WatchReads(scheduler, keys), memory);
     }
 
+    /** What the watches hold beside their answers. */
+    public long heldBytes() {
+        return shared.memory().heldBytes();
+    }
+
     public ConsumerGroups groups() {
         return shared.groups();
     }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +23,7 @@ final class WatchMemory {
     private static final int POSITION_BYTES = 256;
 
     private final long maxBytes;
-    private long heldBytes;
+    private final AtomicLong heldBytes = new AtomicLong();
     private int watches;
 
     WatchMemory(long maxBytes) {
@@ -44,12 +45,16 @@ final class WatchMemory {
         return part;
     }
 
+    long heldBytes() {
+        return heldBytes.get();
+    }
+
     synchronized int watches() {
         return watches;
     }
 
     private synchronized boolean exceeds(long bytes) {
-        return heldBytes > bytes && watches > LEAST_WATCHES;
+        return heldBytes.get() > bytes && watches > LEAST_WATCHES;
     }
 
     /** On the scheduler of the watches. */
@@ -80,9 +85,9 @@ final class WatchMemory {
         void hold(int positions) {
             synchronized (WatchMemory.this) {
                 if (!isClosed) {
-                    heldBytes -= bytes;
+                    heldBytes.addAndGet(-bytes);
                     bytes = fixedBytes + (long) positions * POSITION_BYTES;
-                    heldBytes += bytes;
+                    heldBytes.addAndGet(bytes);
                 }
             }
         }
@@ -91,7 +96,7 @@ final class WatchMemory {
         void close() {
             synchronized (WatchMemory.this) {
                 isClosed = true;
-                heldBytes -= bytes;
+                heldBytes.addAndGet(-bytes);
                 watches--;
             }
         }

@@ -133,7 +133,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
         this.requests = new RequestPorts(
                 ports.clock(),
                 new Timers(ports.clock(), ports.scheduler()),
-                new RequestAdmission(limits.max(), limits.maxBytes()),
+                new RequestAdmission(limits.max(), limits.maxBytes(), ports.heap()),
                 counters,
                 settings,
                 () -> topology,
@@ -141,7 +141,8 @@ public final class LocalReplication implements Replication, AutoCloseable {
                 this::suspect,
                 links::send,
                 "requests");
-        this.scans = requests.admittedBy(new RequestAdmission(limits.maxScans(), limits.maxScanBytes()), "scans");
+        this.scans = requests.admittedBy(
+                new RequestAdmission(limits.maxScans(), limits.maxScanBytes(), ports.heap()), "scans");
         this.own = own.isEmpty() ? null : new OwnStorage(own.get(), cluster, ports, requests);
         this.admin = new LocalReplicationAdmin(ports, prompt, this.own, links);
         this.homes = new Homes(ports);
@@ -156,9 +157,19 @@ public final class LocalReplication implements Replication, AutoCloseable {
         this.intake = new RequestIntake();
         this.strict = new StrictKeys(requests, ports.random().fork());
         this.feeds = new Feeds(requests, ports.watches(), strict, links::unconfirmed);
+        ports.heap().count(feeds::heldBytes);
+        ports.heap().count(this::callBytes);
         own.ifPresent(storage -> new GroupSweeper(storage, strict, requests, ports.scheduler()).start());
         this.watch = cluster.watch(view -> ports.scheduler().execute(() -> viewed(view)));
         ports.scheduler().scheduleTick(this::look, LOOK_NANOS);
+    }
+
+    /** The size of the unanswered calls to all storages. */
+    private long callBytes() {
+        Topology now = topology;
+        return now == null
+                ? 0
+                : now.all().stream().mapToLong(ReplicaClient::heldBytes).sum();
     }
 
     /**

@@ -376,6 +376,11 @@ public final class ReplicaClient {
                 "node " + node + " has " + calls.get() + " calls unanswered; none was sent"));
     }
 
+    /** The size of the unanswered calls. */
+    public long heldBytes() {
+        return bytes.heldBytes();
+    }
+
     private static long bytesOf(Delta delta) {
         return 512 + (delta.parts().isEmpty() ? Leaf.sizeBytes(delta.leaves()) : delta.weightBytes());
     }

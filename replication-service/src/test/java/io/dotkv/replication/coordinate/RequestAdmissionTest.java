@@ -2,6 +2,9 @@ package io.dotkv.replication.coordinate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.kernel.ByteBudget;
+import io.dotkv.kernel.HeapPool;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
@@ -54,5 +57,18 @@ class RequestAdmissionTest {
         assertThat(drained.toCompletableFuture()).isNotDone();
         admission.done();
         assertThat(drained.toCompletableFuture()).isCompleted();
+    }
+
+    @Test
+    void whileThePoolIsFullItAdmitsOnlyAnEighthOfItsBytes() {
+        HeapPool pool = new HeapPool(1000);
+        ByteBudget watches = pool.budget(1000);
+        RequestAdmission admission = new RequestAdmission(10, 800, pool);
+        watches.add(1000);
+
+        assertThat(List.of(admission.enter(101), admission.enter(1))).containsExactly(true, false);
+        watches.release(500);
+        assertThat(admission.enter(1)).isTrue();
+        assertThat(pool.heldBytes()).isEqualTo(602);
     }
 }

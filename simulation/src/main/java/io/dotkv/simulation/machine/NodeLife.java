@@ -8,6 +8,7 @@ import io.dotkv.cluster.api.layout.RuleChoice;
 import io.dotkv.cluster.local.LocalCluster;
 import io.dotkv.gossip.local.LocalGossip;
 import io.dotkv.kernel.Actor;
+import io.dotkv.kernel.HeapPool;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.ports.Clock;
@@ -63,7 +64,8 @@ final class NodeLife {
                 endpoint.scheduler(),
                 endpoint.scheduler()::execute,
                 random::fork,
-                failed));
+                failed,
+                HeapPool.unbounded()));
         LocalStorage storage = layers.storage(
                 context.fittings().engine(id, mounted.engine()),
                 mounted.identities(),

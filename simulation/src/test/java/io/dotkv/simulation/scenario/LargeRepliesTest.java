@@ -4,10 +4,13 @@ import static io.dotkv.simulation.SimulatedCluster.MILLI;
 import static io.dotkv.simulation.SimulatedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.collect.Sets;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.NodeId;
+import io.dotkv.replication.api.ClientApi;
+import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.ReplicationSettings;
+import io.dotkv.replication.api.RequestContext;
+import io.dotkv.replication.api.Result;
 import io.dotkv.simulation.SimulatedCluster;
 import io.dotkv.simulation.TamperedStorage;
 import io.dotkv.simulation.machine.FaultHooks;
@@ -16,7 +19,6 @@ import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
@@ -66,16 +68,25 @@ class LargeRepliesTest {
     void commandsWithoutRoomWaitForItAndTheRoomComesBack(String node, String line) {
         for (int round = 0; round < 3; round++) {
             assertThat(behindASlowLease(node, line)).hasSize(15).containsOnly(Reply.text(VALUE));
-            assertThat(mostLargeReplies).isBetween(2, 5);
+            assertThat(mostLargeReplies).isBetween(1, 5);
         }
     }
 
-    /** A reply counts from the call that has room for it until its client has it. */
+    /** A reply counts from the call that has room for it until its operation is answered. */
     private <T> CompletionStage<T> counted(Requests.Execute call, CompletionStage<T> answer) {
         if (call.maxReplyBytes() > VALUE.length()) {
             mostLargeReplies = Math.max(mostLargeReplies, ++largeReplies);
         }
         return answer;
+    }
+
+    private ClientApi counted(ClientApi real) {
+        return new ClientApi() {
+            @Override
+            public <R> CompletionStage<Result<R>> execute(RequestContext context, Operation<R> operation) {
+                return real.execute(context, operation).whenComplete((_, _) -> largeReplies--);
+            }
+        };
     }
 
     private List<Reply> behindASlowLease(String node, String line) {
@@ -85,7 +96,7 @@ class LargeRepliesTest {
         mostLargeReplies = 0;
         commandsPass = new CompletableFuture<>();
         pollsPass = new CompletableFuture<>();
-        var replies = Stream.generate(() -> begin(node, line).whenComplete((_, _) -> largeReplies--)).limit(15).toList();
+        var replies = Stream.generate(() -> begin(node, line)).limit(15).toList();
         c.pass(EpochRequest.LEASE_NANOS);
         commandsPass.complete(true);
         c.pass(50 * MILLI);
@@ -94,7 +105,7 @@ class LargeRepliesTest {
     }
 
     private CompletionStage<Reply> begin(String node, String line) {
-        return new ProgramClient(c.node(node), ProgramClient::withoutReservations)
+        return new ProgramClient(c.node(node), real -> counted(ProgramClient.withoutReservations(real)))
                 .pipeline(List.of(line))
                 .thenApply(List::getFirst);
     }

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -59,7 +60,7 @@ public final class HeldBatches {
     private final Clock clock;
     private final Scheduler timer;
     private volatile boolean isEmpty = true;
-    private long bytes;
+    private final AtomicLong bytes = new AtomicLong();
     private long written;
     private long synced;
     private boolean isTicking;
@@ -166,7 +167,7 @@ public final class HeldBatches {
 
     private void add(HeldBatch held) {
         byId.put(held.batch.id(), held);
-        bytes += held.bytes;
+        bytes.addAndGet(held.bytes);
         isEmpty = false;
         tickLater();
     }
@@ -187,7 +188,7 @@ public final class HeldBatches {
                 // Otherwise a checkpoint would write the obsolete record once more.
                 timer.execute(held.slots::deleteObsolete);
             }
-            bytes -= held.bytes;
+            bytes.addAndGet(-held.bytes);
             isEmpty = byId.isEmpty();
             held.visible.complete(held.writeNumber != HeldBatch.UNWRITTEN);
             held.gone.complete(true);
@@ -227,8 +228,12 @@ public final class HeldBatches {
         return acceptor.isNews(batch.header());
     }
 
-    synchronized boolean hasRoom() {
-        return bytes < maxBytes;
+    boolean hasRoom() {
+        return bytes.get() < maxBytes;
+    }
+
+    public long heldBytes() {
+        return bytes.get();
     }
 
     synchronized boolean hold(CommandBatch batch, @Nullable TentativeBatch own, Shard shard) {

@@ -89,6 +89,7 @@ public final class LocalStorage implements Storage {
     private final List<Shard> shards = new ArrayList<>();
     private final JointRounds rounds;
     private final StagedPrograms programs;
+    private final HeldBatches held;
     private final MutateTask.Shared mutations;
     private final PossibleLoss loss;
     private final AssignedReplicas assigned;
@@ -152,7 +153,7 @@ public final class LocalStorage implements Storage {
                 opener,
                 shards,
                 loss);
-        HeldBatches held = new HeldBatches(
+        this.held = new HeldBatches(
                 engine,
                 engineHealth,
                 environment.clock(),
@@ -182,8 +183,7 @@ public final class LocalStorage implements Storage {
         this.rowReads = new RowReads(readers, quarantine, programs.holders(), closed::get);
         this.snapshotReads = new SnapshotReads(engine, readers, environment, quarantine, opener.released());
         this.paxos = new PaxosCalls(this::read, quarantine, opener.released()::contains);
-        this.room = new RoomCheck(
-                engine, () -> shards.stream().mapToLong(Shard::queuedBytes).sum());
+        this.room = new RoomCheck(engine, this::queuedBytes);
         this.caches =
                 new Caches(engine, environment.clock(), settings.replicas().summaryBytes());
         this.commands = new CommandCalls(ofBatches, batches.home(), room::isLeft, caches);
@@ -512,6 +512,15 @@ public final class LocalStorage implements Storage {
     /** Sets the listener that is told how many tasks each written batch has, on the thread of the batch's shard. */
     public void onCommit(IntConsumer listener) {
         shards.forEach(shard -> shard.onCommit(listener));
+    }
+
+    /** The heap of the writes that wait for a shard, or for the end of their program or batch. Takes no lock. */
+    public long heldBytes() {
+        return queuedBytes() + programs.heldBytes() + held.heldBytes();
+    }
+
+    private long queuedBytes() {
+        return shards.stream().mapToLong(Shard::queuedBytes).sum();
     }
 
     /**

@@ -255,6 +255,10 @@ public final class StagedPrograms implements Holders.Programs {
         note(program, key, null, bytes);
     }
 
+    public long heldBytes() {
+        return heldBytes.get();
+    }
+
     private void note(StagedProgram program, Key key, @Nullable Delta delta, long undoBytes) {
         long bytes = undoBytes + (delta == null ? 0 : delta.weightBytes());
         program.wrote(key, delta, bytes);

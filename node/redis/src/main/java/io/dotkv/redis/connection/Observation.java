@@ -4,8 +4,8 @@ import io.dotkv.bus.Bus;
 import io.dotkv.cluster.api.ClusterView;
 import io.dotkv.cluster.api.Member;
 import io.dotkv.commands.Reply;
-import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.HeapPool;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.monitor.CommandStatistics;
 import io.dotkv.redis.monitor.LatencySpikes;
@@ -41,9 +41,9 @@ public final class Observation implements CommandObserver {
     private final Invalidations invalidations;
     private volatile @Nullable ClusterView view;
 
-    public Observation(Bus bus, MemoryPlan memory) {
-        this.monitors = new Monitors(bus, new ByteBudget(memory.inboxBytes()));
-        this.tracking = new TrackingTable(bus, memory.trackingBytes());
+    public Observation(Bus bus, HeapPool heap, MemoryPlan memory) {
+        this.monitors = new Monitors(bus, heap.budget(memory.inboxBytes()));
+        this.tracking = new TrackingTable(bus, heap, memory.trackingBytes());
         this.invalidations = new Invalidations(bus);
     }
 

@@ -49,10 +49,10 @@ public final class PubSubCommands {
     private final Bus bus;
     private final ByteBudget inboxes;
 
-    /** @param inboxBytes the memory for messages that the threads of their connections have not taken yet */
-    public PubSubCommands(Bus bus, long inboxBytes) {
+    /** @param inboxes the memory for messages that the threads of their connections have not taken yet */
+    public PubSubCommands(Bus bus, ByteBudget inboxes) {
         this.bus = bus;
-        this.inboxes = new ByteBudget(inboxBytes);
+        this.inboxes = inboxes;
     }
 
     public void addTo(CommandTable table) {

@@ -12,6 +12,7 @@ import io.dotkv.commands.Reply;
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
+import io.dotkv.kernel.HeapPool;
 import io.dotkv.storage.api.RowListener.Notice;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -62,12 +63,12 @@ public final class TrackingTable implements BusListener {
      *     for invalidations that wait to be sent ({@link #inboxes}). One eighth is for the writes of connections with
      *     {@code NOLOOP}, which get no invalidations for their own writes ({@link #ownWrites})
      */
-    public TrackingTable(Bus bus, long bytes) {
+    public TrackingTable(Bus bus, HeapPool heap, long bytes) {
         this.bus = bus;
-        this.keyRoom = new ByteBudget(bytes / 8 * 5);
-        this.prefixRoom = new ByteBudget(bytes / 8);
-        this.inboxes = new ByteBudget(bytes / 8);
-        this.ownWrites = new ByteBudget(bytes / 8);
+        this.keyRoom = heap.budget(bytes / 8 * 5);
+        this.prefixRoom = heap.budget(bytes / 8);
+        this.inboxes = heap.budget(bytes / 8);
+        this.ownWrites = heap.budget(bytes / 8);
     }
 
     ByteBudget inboxes() {

@@ -11,6 +11,7 @@ import io.dotkv.commands.Command;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.verbs.MemoryValue;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.HeapPool;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.SeededRandom;
@@ -129,6 +130,7 @@ final class SharedJobsTest {
             this.name = name;
             bus = new Bus(
                     new BusPorts(new NodeId(name), time, time, (_, to) -> Objects.requireNonNull(wires.get(to))),
+                    HeapPool.unbounded(),
                     4 << 20,
                     "");
             String address = InProcessServerBuilder.generateName();

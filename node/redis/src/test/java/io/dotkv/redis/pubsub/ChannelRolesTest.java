@@ -9,7 +9,9 @@ import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.verbs.Verbs;
+import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.HeapPool;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.SeededRandom;
@@ -48,6 +50,7 @@ final class ChannelRolesTest {
             new BusPorts(new NodeId("a"), time, time, (_, _) -> {
                 throw new IllegalStateException("the node is alone");
             }),
+            HeapPool.unbounded(),
             4 << 20,
             "AKE");
     private final KeyspaceEvents events = new KeyspaceEvents(bus);
@@ -61,7 +64,7 @@ final class ChannelRolesTest {
     private final Client writer = new Client(Access.Role.WRITE, "");
 
     ChannelRolesTest() {
-        new PubSubCommands(bus, 100_000).addTo(sessions.commands());
+        new PubSubCommands(bus, new ByteBudget(100_000)).addTo(sessions.commands());
     }
 
     private static final class CheckingApi implements ClientApi {

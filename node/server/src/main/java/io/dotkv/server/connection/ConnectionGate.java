@@ -51,6 +51,11 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
         admit(context, (Channel) accepted, connection -> new FirstBytes(connection, tls, http, turnedAway));
     }
 
+    /** How many connections are open, on all ports. */
+    public int open() {
+        return connections.count();
+    }
+
     /** How many connections were over a limit, on all ports. */
     public long rejected() {
         return rejected.sum();

@@ -65,6 +65,10 @@ public final class Connections {
         return (int) Math.min(files.connections(), memory.connections());
     }
 
+    int count() {
+        return open.size();
+    }
+
     /** Takes a connection, unless there are too many. */
     synchronized Optional<OpenConnection> take(Channel channel) {
         if (channel.remoteAddress() == null) {

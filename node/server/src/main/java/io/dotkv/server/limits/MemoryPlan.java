@@ -7,8 +7,8 @@ import java.util.Optional;
  * How a node divides the memory that it may use, in bytes. What is not named is a reserve: for the blocks that scans
  * and compactions hold at a moment, and for what the allocators of the process do not give back at once.
  *
- * <p>Every limit on waiting data is a share that is decided here. Those of the heap add up to more than the whole:
- * they rely on counting the same bytes, or on not being full at once.
+ * <p>Every limit on waiting data is a share that is decided here. Those of the heap add up to more than the whole, so
+ * their holders also count in one {@linkplain #poolBytes pool}. Only the caches stand beside it.
  *
  * @param limit all of it
  * @param heap Java's heap, which the start script sets to three eighths; requests, rows and answers in flight share it
@@ -19,6 +19,9 @@ import java.util.Optional;
 public record MemoryPlan(long limit, long heap, long blockCache, long memtables, long network) {
     /** What a node takes that nobody says anything else, unless the machine or the container has less. */
     static final long DEFAULT_LIMIT = 1L << 30;
+
+    /** The heap of one connection. With TLS it takes 20 kB in all. */
+    public static final long CONNECTION_BYTES = 8 << 10;
 
     /** Code, classes and threads of the Java machine. */
     private static final long MACHINE = 112L << 20;
@@ -130,6 +133,11 @@ public record MemoryPlan(long limit, long heap, long blockCache, long memtables,
         return Math.max(512, (leastHeapMib * 8 + 2) / 3);
     }
 
+    /** Of the heap: all that the {@link io.dotkv.kernel.HeapPool} counts, beyond which new requests wait. */
+    public long poolBytes() {
+        return heap / 16 * 9;
+    }
+
     /** Of the heap: keys and values of the requests that the node coordinates. */
     public long requestBytes() {
         return heap / 5;
@@ -152,7 +160,7 @@ public record MemoryPlan(long limit, long heap, long blockCache, long memtables,
 
     /**
      * Of the heap: what replicas know of rows without reading them. The ranges of removed elements get as much again,
-     * and so do the ends of queues.
+     * and so do the ends of queues, and the last uses of the keys of caches.
      */
     public long rowSummaryBytes() {
         return heap / 32;
@@ -273,7 +281,7 @@ public record MemoryPlan(long limit, long heap, long blockCache, long memtables,
         return Math.clamp(Math.min(cores, heap / HEAP_PER_READER), MIN_READERS, MAX_READERS);
     }
 
-    /** How many connections fit. Each takes 8 kB of the heap, and 20 kB in all with TLS: a fifth of either. */
+    /** How many connections fit: they take about a fifth of the heap, and with TLS of the whole. */
     public long connections() {
         return (network * CONNECTIONS_PER_NETWORK_MIB) >> 20;
     }

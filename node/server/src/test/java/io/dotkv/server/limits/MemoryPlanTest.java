@@ -3,13 +3,18 @@ package io.dotkv.server.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dotkv.kernel.HeapPool;
 import io.dotkv.server.limits.MemoryPlan.Wishes;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 final class MemoryPlanTest {
     private static final long MIB = 1 << 20;
     private static final int VALUE = 1 << 20;
+    private static final long IDLE_NODE = 22 * MIB;
+    private static final long LARGEST_REQUEST = 17 * MIB;
     private static final Wishes NONE = new Wishes(Optional.empty(), Optional.empty(), Optional.empty());
 
     @Test
@@ -19,6 +24,40 @@ final class MemoryPlanTest {
             long parts = plan.heap() + plan.blockCache() + plan.memtables() + plan.network();
             assertThat(parts).as("%s", plan).isLessThan(plan.limit() - 100 * MIB);
             assertThat(plan.limit()).isEqualTo(mib * MIB);
+        }
+    }
+
+    @Test
+    void allThatTheHeapHoldsFitsIntoTheSmallestOne() {
+        MemoryPlan smallest = MemoryPlan.ofDataInMemory(Optional.of(512 * MIB), 512 * MIB, 512 * MIB, 192 * MIB, VALUE);
+        assertThat(smallest.heap()).isEqualTo(176 * MIB);
+        for (MemoryPlan plan : List.of(smallest, of(512, 192, VALUE), of(1024, 384, VALUE))) {
+            long keptByAdmissions = LongStream.of(
+                            plan.clientRequestBytes(),
+                            plan.clientReplyBytes(),
+                            plan.requestBytes(),
+                            plan.requestBytes() / 2,
+                            plan.scanBytes())
+                    .map(HeapPool::keptBytes)
+                    .sum();
+            long caches = 4 * plan.rowSummaryBytes() + plan.hotRowBytes();
+
+            assertThat(IDLE_NODE + caches + plan.poolBytes() + keptByAdmissions + LARGEST_REQUEST)
+                    .as("%s", plan)
+                    .isLessThanOrEqualTo(plan.heap());
+        }
+    }
+
+    /** The holders that do not wait for the pool have only their own limits. */
+    @Test
+    void whatClientsKeepFitsIntoThePoolAndSoDoTheWritesOfOtherNodes() {
+        for (MemoryPlan plan : List.of(of(512, 192, VALUE), of(1024, 384, VALUE))) {
+            long subscriptions = plan.busBytes() / 8 * 9 + 2 * plan.inboxBytes() + plan.trackingBytes();
+            long connections = plan.connections() * MemoryPlan.CONNECTION_BYTES;
+
+            assertThat(connections + plan.watchBytes() + subscriptions).isLessThan(plan.poolBytes());
+            assertThat(plan.shardQueueBytes() + 2 * plan.uncommittedBytes() + plan.replicaCallBytes())
+                    .isLessThan(plan.poolBytes());
         }
     }
 

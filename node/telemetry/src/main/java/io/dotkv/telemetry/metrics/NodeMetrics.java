@@ -7,6 +7,7 @@ import io.dotkv.cluster.api.ClusterTransport;
 import io.dotkv.cluster.api.state.RegisteredMember;
 import io.dotkv.gossip.api.GossipStatistics;
 import io.dotkv.kernel.ClientMemory;
+import io.dotkv.kernel.HeapPool;
 import io.dotkv.kernel.MemoryAccount;
 import io.dotkv.proto.security.v1.Protection;
 import io.dotkv.replication.api.CommandHome;
@@ -229,7 +230,12 @@ public final class NodeMetrics implements AutoCloseable {
                                 Long::doubleValue));
     }
 
-    public void observe(ClientMemory memory) {
+    public void observe(ClientMemory memory, HeapPool heap) {
+        metrics.gauge(
+                "dotkv.server.pooled",
+                "By",
+                "Heap that requests, replies, connections, watches and subscriptions hold together.",
+                () -> (double) heap.heldBytes());
         Map<String, MemoryAccount> accounts = Map.of("requests", memory.requests(), "replies", memory.replies());
         metrics.observe(
                 "clients",
