@@ -3,11 +3,14 @@ package io.dotkv.server;
 import com.google.protobuf.MessageLite;
 import io.dotkv.kernel.ClientMemory;
 import io.dotkv.kernel.MemoryAccount;
+import io.dotkv.proto.collection.v1.CollectionServiceGrpc;
 import io.dotkv.proto.replication.v1.GetManyResponse;
 import io.dotkv.server.connection.CallRoom;
 import io.dotkv.server.connection.OpenConnection;
+import io.dotkv.wire.AnswerRoom;
 import io.dotkv.wire.ReadGuesses;
 import io.grpc.Context;
+import io.grpc.Contexts;
 import io.grpc.Deadline;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener;
@@ -28,12 +31,17 @@ import org.jspecify.annotations.Nullable;
  * Reserves the large answer of a read until it has gone out. Its size is not known before it is made. So an answer
  * without room is dropped, and the read runs again when that much is reserved. A read whose rows have had no room on
  * their way runs again too, until its deadline, with a {@linkplain ReadGuesses guess}.
+ *
+ * <p>The answer of a pop must not be dropped, so its handler gets an {@link AnswerRoom}, and fails before it removes
+ * anything.
  */
 final class LargeAnswers implements ServerInterceptor {
 
     /** In all services for clients, the rpcs with these names change nothing. */
     private static final Set<String> READS =
             Set.of("Get", "GetMany", "Read", "ReadAt", "ReadKeys", "ReadRecords", "Scan", "CombineSets", "Explain");
+
+    private static final String POP = CollectionServiceGrpc.getPopMethod().getFullMethodName();
 
     private final MemoryAccount replies;
     private final LongSupplier callNanos;
@@ -51,13 +59,13 @@ final class LargeAnswers implements ServerInterceptor {
         OpenConnection connection = call.getAttributes().get(OpenConnection.KEY);
         return connection != null
                         && method.getType() == MethodDescriptor.MethodType.UNARY
-                        && READS.contains(method.getBareMethodName())
-                ? new RepeatableRead<>(call, headers, next, connection)
+                        && (READS.contains(method.getBareMethodName()) || POP.equals(method.getFullMethodName()))
+                ? new RepeatableCall<>(call, headers, next, connection)
                 : next.startCall(call, headers);
     }
 
     /** Listens on the loop of the connection. The answer comes on any thread. */
-    private final class RepeatableRead<Q, R> extends ForwardingServerCallListener<Q> {
+    private final class RepeatableCall<Q, R> extends ForwardingServerCallListener<Q> {
         private final ServerCall<Q, R> call;
         private final Metadata headers;
         private final ServerCallHandler<Q, R> next;
@@ -71,14 +79,23 @@ final class LargeAnswers implements ServerInterceptor {
         private @Nullable Q request;
         private boolean hasHeaders;
 
-        RepeatableRead(
+        RepeatableCall(
                 ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next, OpenConnection connection) {
             this.loop = connection.loop();
             this.call = call;
             this.headers = headers;
             this.next = next;
             this.room = new CallRoom(connection, replies);
-            this.handler = next.startCall(new ReadAttempt(true), headers);
+            this.handler = start(true, ClientMemory.FREE_MESSAGE_BYTES);
+        }
+
+        private ServerCall.Listener<Q> start(boolean isFirst, long roomBytes) {
+            if (!POP.equals(call.getMethodDescriptor().getFullMethodName())) {
+                return next.startCall(new CallAttempt(isFirst, null), headers);
+            }
+            AnswerRoom ofWrite = new AnswerRoom(roomBytes);
+            return Contexts.interceptCall(
+                    context.withValue(AnswerRoom.KEY, ofWrite), new CallAttempt(isFirst, ofWrite), headers, next);
         }
 
         @Override
@@ -109,22 +126,26 @@ final class LargeAnswers implements ServerInterceptor {
             handler = new ServerCall.Listener<>() {};
             room.giveBack();
             var _ = loop.schedule(
-                    () -> room.reserve(bytes, context.wrap(this::repeat)), guesses.pauseNanos(), TimeUnit.NANOSECONDS);
+                    () -> room.reserve(bytes, context.wrap(() -> repeat(bytes))),
+                    guesses.pauseNanos(),
+                    TimeUnit.NANOSECONDS);
         }
 
-        private void repeat() {
-            handler = next.startCall(new ReadAttempt(false), headers);
+        private void repeat(long roomBytes) {
+            handler = start(false, roomBytes);
             handler.onMessage(request);
             handler.onHalfClose();
         }
 
-        private final class ReadAttempt extends SimpleForwardingServerCall<Q, R> {
+        private final class CallAttempt extends SimpleForwardingServerCall<Q, R> {
             private final boolean isFirst;
+            private final @Nullable AnswerRoom ofWrite;
             private long lackedBytes;
 
-            ReadAttempt(boolean isFirst) {
+            CallAttempt(boolean isFirst, @Nullable AnswerRoom ofWrite) {
                 super(call);
                 this.isFirst = isFirst;
+                this.ofWrite = ofWrite;
             }
 
             @Override
@@ -145,7 +166,7 @@ final class LargeAnswers implements ServerInterceptor {
                         && !lastGuess.isExpired()) {
                     lackedBytes = Math.max(bytes, guesses.nextBytes());
                     return;
-                } else if (bytes > ClientMemory.FREE_MESSAGE_BYTES && !room.tryReserve(bytes)) {
+                } else if (bytes > ClientMemory.FREE_MESSAGE_BYTES && !room.tryReserve(bytes) && ofWrite == null) {
                     lackedBytes = bytes;
                     return;
                 } else if (bytes > ClientMemory.FREE_MESSAGE_BYTES || !isFirst) {
@@ -156,7 +177,9 @@ final class LargeAnswers implements ServerInterceptor {
 
             @Override
             public void close(Status status, Metadata trailers) {
-                if (status.getCode() == Status.Code.RESOURCE_EXHAUSTED
+                if (ofWrite != null) {
+                    lackedBytes = ofWrite.neededBytes();
+                } else if (status.getCode() == Status.Code.RESOURCE_EXHAUSTED
                         && ReadGuesses.isOverload(StatusProto.fromStatusAndTrailers(status, trailers)
                                 .getDetailsList())
                         && !lastGuess.isExpired()) {

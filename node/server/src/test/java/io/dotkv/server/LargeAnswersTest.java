@@ -4,19 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dotkv.kernel.NodeIdentity;
+import io.dotkv.proto.collection.v1.CollectionServiceGrpc;
+import io.dotkv.proto.collection.v1.PopRequest;
+import io.dotkv.proto.collection.v1.PopResponse;
 import io.dotkv.proto.replication.v1.GetRequest;
 import io.dotkv.proto.replication.v1.GetResponse;
 import io.dotkv.proto.replication.v1.ReplicationServiceGrpc;
 import io.dotkv.server.limits.NoRoom;
+import io.dotkv.wire.AnswerRoom;
+import io.grpc.BindableService;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** A read whose rows have no room runs again for as long as its deadline allows. */
+/** A call without room runs again: a read for as long as its deadline allows, and a pop when it has its room. */
 class LargeAnswersTest {
     private final AtomicInteger attempts = new AtomicInteger();
 
@@ -33,6 +39,28 @@ class LargeAnswersTest {
                 .hasMessageStartingWith("RESOURCE_EXHAUSTED");
     }
 
+    @Test
+    void aPopRunsAgainOnlyIfItHasAskedForRoom() throws Exception {
+        var service = new CollectionServiceGrpc.CollectionServiceImplBase() {
+            @Override
+            public void pop(PopRequest request, StreamObserver<PopResponse> answer) {
+                attempts.incrementAndGet();
+                if (AnswerRoom.KEY.get().bytes() < 1_000_000) {
+                    AnswerRoom.KEY.get().needs(1_000_000);
+                }
+                answer.onError(NoRoom.forRequest());
+            }
+        };
+
+        assertThatThrownBy(() -> serve(service, Duration.ofMillis(500), channel -> {
+                    var _ = CollectionServiceGrpc.newBlockingStub(channel)
+                            .withDeadlineAfter(Duration.ofMinutes(2))
+                            .pop(PopRequest.getDefaultInstance());
+                }))
+                .hasMessageStartingWith("RESOURCE_EXHAUSTED");
+        assertThat(attempts).hasValue(2);
+    }
+
     private void getAfter(int refusals, Duration time) throws Exception {
         var service = new ReplicationServiceGrpc.ReplicationServiceImplBase() {
             @Override
@@ -45,6 +73,15 @@ class LargeAnswersTest {
                 }
             }
         };
+        serve(service, time, channel -> {
+            var _ = ReplicationServiceGrpc.newBlockingStub(channel)
+                    .withDeadlineAfter(Duration.ofMinutes(2))
+                    .get(GetRequest.getDefaultInstance());
+        });
+    }
+
+    private static void serve(BindableService service, Duration time, Consumer<ManagedChannel> client)
+            throws Exception {
         ServerSettings usual = OpenGuard.onLoopback(WireCompression.NONE);
         try (EventLoops loops = new EventLoops(1)) {
             NodeServer server = new NodeServer(
@@ -59,9 +96,7 @@ class LargeAnswersTest {
                     .usePlaintext()
                     .build();
             try {
-                var _ = ReplicationServiceGrpc.newBlockingStub(channel)
-                        .withDeadlineAfter(Duration.ofMinutes(2))
-                        .get(GetRequest.getDefaultInstance());
+                client.accept(channel);
             } finally {
                 channel.shutdownNow();
                 server.stop(0);

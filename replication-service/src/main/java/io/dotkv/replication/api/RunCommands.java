@@ -143,6 +143,10 @@ public record RunCommands(
 
     /** A copy in which no command fails for the size of its reply. */
     public RunCommands withAnyReplies() {
+        return withMaxReplyBytes(Long.MAX_VALUE);
+    }
+
+    public RunCommands withMaxReplyBytes(long bytes) {
         return new RunCommands(
                 requests,
                 level,
@@ -154,7 +158,8 @@ public record RunCommands(
                 isRetry,
                 deadlineNanos,
                 epochs,
-                needsDeltas);
+                needsDeltas,
+                bytes);
     }
 
     @Override

@@ -29,6 +29,7 @@ import io.dotkv.replication.grpc.codec.RequestCheck;
 import io.dotkv.replication.grpc.codec.RequestIds;
 import io.dotkv.replication.route.KeyText;
 import io.dotkv.wire.AlgebraCodec;
+import io.dotkv.wire.AnswerRoom;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -51,6 +52,7 @@ final class CollectionRequest {
     private final Consistency level;
     private final String id;
     private final long deadlineNanos;
+    private final @Nullable AnswerRoom room = AnswerRoom.KEY.get();
 
     CollectionRequest(Message message, RequestIds ids, long deadlineNanos) {
         this.message = message;
@@ -161,13 +163,19 @@ final class CollectionRequest {
         // that id, and can send the write again with it.
         boolean writes = command.verb().writes();
         RunCommands run = new RunCommands(List.of(command), level, idOf(verb.name()), 0, writes, deadlineNanos)
-                .retry(field("retry") != null);
+                .retry(field("retry") != null)
+                .withMaxReplyBytes(room == null ? Long.MAX_VALUE : room.bytes());
         return new Decoded<>(
                 check.passed(run),
                 result -> switch (result.flatMap(List::getFirst)) {
                     case Result.Done<Executed>(Executed done) ->
                         new Result.Done<>(encode.encode(succeeded(done.reply())));
-                    case Result.Failed<Executed> failed -> failed.retyped();
+                    case Result.Failed<Executed> failed -> {
+                        if (room != null && failed.failure().detail() instanceof Failure.NeedsRoom(long bytes)) {
+                            room.needs(bytes);
+                        }
+                        yield failed.retyped();
+                    }
                 },
                 writes,
                 id);
