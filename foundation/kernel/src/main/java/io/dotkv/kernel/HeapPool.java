@@ -6,7 +6,7 @@ import java.util.function.LongSupplier;
 
 /**
  * The heap that all holders of a node share. Each holder has a limit of its own, and these add up to more than the
- * pool, so that any one can use much of it. While they hold more together, new requests of clients wait.
+ * pool, so that any one can use much of it. While they hold more together, new large requests wait.
  *
  * <p>Any thread.
  */
@@ -17,6 +17,7 @@ public final class HeapPool {
 
     private final long maxBytes;
     private final List<LongSupplier> holders = new CopyOnWriteArrayList<>();
+    private final List<Runnable> lines = new CopyOnWriteArrayList<>();
 
     public HeapPool(long maxBytes) {
         this.maxBytes = maxBytes;
@@ -47,7 +48,18 @@ public final class HeapPool {
     public MemoryAccount account(long limitBytes) {
         MemoryAccount account = new MemoryAccount(limitBytes, this);
         count(account::heldBytes);
+        onWake(account::wake);
         return account;
+    }
+
+    /** Adds a task that admits waiting requests as far as they have room. */
+    public void onWake(Runnable admit) {
+        lines.add(admit);
+    }
+
+    /** Call it periodically. A holder that frees memory wakes only its own waiting requests. */
+    public void wake() {
+        lines.forEach(Runnable::run);
     }
 
     public long heldBytes() {

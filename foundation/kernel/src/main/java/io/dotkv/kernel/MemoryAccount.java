@@ -60,6 +60,14 @@ public final class MemoryAccount {
         return waiting.size();
     }
 
+    void wake() {
+        List<Claimant> granted;
+        synchronized (this) {
+            granted = waiting.isEmpty() ? List.of() : grantWaiting();
+        }
+        granted.forEach(each -> each.granted.complete(null));
+    }
+
     private List<Claimant> grantWaiting() {
         List<Claimant> granted = new ArrayList<>(0);
         while (!waiting.isEmpty() && waiting.getFirst().reservation.tryGrowTo(waiting.getFirst().bytes)) {

@@ -43,7 +43,8 @@ class MemoryAccountTest {
         assertThat(first.tryGrowTo(50)).isTrue();
         assertThat(first.isInTheWay()).isTrue();
         assertThat(second).isNotDone();
-        first.release();
+        other.release(1_000);
+        pool.wake();
         assertThat(second).isCompleted();
     }
 

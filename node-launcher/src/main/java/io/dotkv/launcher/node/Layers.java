@@ -63,6 +63,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -75,6 +76,8 @@ import org.slf4j.LoggerFactory;
  * directly if both run in this process, and otherwise through its gRPC client.
  */
 final class Layers {
+    private static final long WAKE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
     private static final Logger LOG = LoggerFactory.getLogger(Layers.class);
 
     private final NodeSettings settings;
@@ -127,6 +130,7 @@ final class Layers {
         this.diagnostics = new Diagnostics(
                 settings.name().name(), settings.live(), ports.clock(), peers::channelOf, this::clusterId);
         assembly.onClose(diagnostics::close);
+        assembly.onStart(this::wakeHeapLater);
         this.databases = new DatabaseSurvey(
                 () -> storage == null ? CompletableFuture.completedFuture(List.of()) : storage.databases(),
                 () -> Optional.ofNullable(lastView),
@@ -270,6 +274,16 @@ final class Layers {
     /** How long the current call of a client may take. */
     LongSupplier callNanos() {
         return callNanos;
+    }
+
+    private void wakeHeapLater() {
+        ports.scheduler()
+                .scheduleTick(
+                        () -> {
+                            heap.wake();
+                            wakeHeapLater();
+                        },
+                        WAKE_NANOS);
     }
 
     HeapPool heap() {

@@ -192,6 +192,7 @@ final class CommandCoordination {
                     results.add(take(call.from() + at, call.node(), executions.get(at), delivery, effects));
                 }
                 route.ran(executions.size());
+                lackedBytes = 0;
                 if (delivery == CommandPath.Delivery.PACKED) {
                     packSpreads(effects);
                 }

@@ -64,7 +64,11 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
     /** A home that hangs is replaced within a second after its call is overdue. These looks notice that sooner. */
     private static final long QUICK_LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(15);
 
+    /** Commands under latches wait for memory only this long, so that the latches do not expire meanwhile. */
+    private static final long LATCHED_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(RunCommands.LATCH_MILLIS) / 2;
+
     private final RunCommands operation;
+    private final long beganNanos;
     private final CommandCoordination coordination;
     private final StrayLatches strays;
     private final long sizeBytes;
@@ -112,8 +116,8 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
         this.epochs = new EpochCheck(operation, targets);
         this.sizeBytes = sizeBytes;
         this.room = port.admission().replies().new Reservation();
-        this.coordination =
-                new CommandCoordination(sequence, targets, port.clock().monotonicNanos());
+        this.beganNanos = port.clock().monotonicNanos();
+        this.coordination = new CommandCoordination(sequence, targets, beganNanos);
     }
 
     /** Admits the commands and begins them. If the stage is cancelled, no further command is begun. */
@@ -203,6 +207,9 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
                 && (call.hasTicket || isGone(call.replica) || followsFarHome())
                 && giveUp(call)) {
             call.onSilence.run();
+        }
+        if (operation.holder() != 0 && nowNanos - beganNanos > LATCHED_WAIT_NANOS) {
+            cancelWaitForRoom();
         }
         hedgeCatchUp(nowNanos);
         decide(List::of, nextLookNanos(nowNanos));
@@ -326,11 +333,13 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
      * wait. While memory is plenty it takes more than it knows to need, so that most replies are made only once.
      */
     private long reserve(CommandEffect.Execute call) {
+        if (!(operation.requests().get(call.from()) instanceof Command)) {
+            return CommandCoordination.FREE_BYTES;
+        }
         long keptBytes = coordination.keptBytes();
         long wantedBytes = coordination.wantedBytes();
         long maxBytes = 0;
-        if (operation.requests().get(call.from()) instanceof Command
-                && !port.admission().replies().isHalfFull()
+        if (!port.admission().replies().isHalfFull()
                 && room.tryGrowTo(keptBytes + Math.max(wantedBytes, CommandCoordination.CALL_BYTES))) {
             maxBytes = room.bytes() - keptBytes;
         } else if (Math.max(keptBytes, wantedBytes) <= CommandCoordination.FREE_BYTES
@@ -345,16 +354,25 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
         CompletableFuture<Void> granted = room.growTo(bytes);
         awaitedRoom = granted;
         releaseIfAnswered();
-        var _ = granted.whenComplete((_, _) -> port.timers().run(this::resume, 0));
+        var _ = granted.whenComplete(
+                (_, cancelled) -> port.timers().run(cancelled == null ? this::resume : this::endWithoutRoom, 0));
+    }
+
+    private void endWithoutRoom() {
+        ended(() -> coordination.notSent(subject -> FailureMessages.overloaded(subject, "too many large replies")));
+    }
+
+    private void cancelWaitForRoom() {
+        CompletableFuture<Void> granted = awaitedRoom;
+        if (granted != null) {
+            granted.cancel(false);
+        }
     }
 
     /** Follows each growth of the room too, because the deadline may answer the operation on another thread. */
     private void releaseIfAnswered() {
         if (isAnswered) {
-            CompletableFuture<Void> granted = awaitedRoom;
-            if (granted != null) {
-                granted.cancel(false);
-            }
+            cancelWaitForRoom();
             room.release();
         }
     }

@@ -10,9 +10,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Admits requests up to a limit on their number and bytes, and lets others wait in line. Small requests may exceed the
- * bytes by an eighth, and pass the line. All wait while the {@link HeapPool} is full. A request that is admitted leaves
- * when it is answered, and is done when the last of its calls to storages has ended, which may be later: a replica that
- * hangs must not keep out requests that the others can answer.
+ * bytes by an eighth, and pass the line. Large ones also wait while the {@link HeapPool} is full. A request that is
+ * admitted leaves when it is answered, and is done when the last of its calls to storages has ended, which may be
+ * later: a replica that hangs must not keep out requests that the others can answer.
  *
  * <p>Any thread.
  */
@@ -41,6 +41,7 @@ public final class RequestAdmission {
         this.bytes = pool.budget(maxBytes);
         this.waitingBytes = pool.budget(maxBytes);
         this.replies = pool.account(maxBytes / 2);
+        pool.onWake(this::admitWaiting);
     }
 
     /** For the replies to admitted commands whose callers have reserved nothing. */
@@ -62,12 +63,12 @@ public final class RequestAdmission {
     }
 
     private boolean take(long requestBytes) {
-        if (requests.incrementAndGet() <= maxRequests && pool.admits(bytes.heldBytes(), bytes.maxBytes())) {
+        if (requests.incrementAndGet() <= maxRequests) {
             if (requestBytes <= ByteBudget.SMALL_BYTES
                     && bytes.heldBytes() + requestBytes - bytes.maxBytes() <= bytes.maxBytes() / 8) {
                 bytes.add(requestBytes);
                 return true;
-            } else if (bytes.tryTake(requestBytes)) {
+            } else if (pool.admits(bytes.heldBytes(), bytes.maxBytes()) && bytes.tryTake(requestBytes)) {
                 return true;
             }
         }

@@ -60,15 +60,16 @@ class RequestAdmissionTest {
     }
 
     @Test
-    void whileThePoolIsFullItAdmitsOnlyAnEighthOfItsBytes() {
-        HeapPool pool = new HeapPool(1000);
-        ByteBudget watches = pool.budget(1000);
-        RequestAdmission admission = new RequestAdmission(10, 800, pool);
-        watches.add(1000);
+    void whileThePoolIsFullLargeRequestsGetAnEighthOfTheBytesAndSmallOnesPass() {
+        HeapPool pool = new HeapPool(1_000_000);
+        ByteBudget watches = pool.budget(1_000_000);
+        RequestAdmission admission = new RequestAdmission(10, 800_000, pool);
+        watches.add(1_000_000);
 
-        assertThat(List.of(admission.enter(101), admission.enter(1))).containsExactly(true, false);
-        watches.release(500);
-        assertThat(admission.enter(1)).isTrue();
-        assertThat(pool.heldBytes()).isEqualTo(602);
+        assertThat(List.of(admission.enter(100_001), admission.enter(20_000), admission.enter(1)))
+                .containsExactly(true, false, true);
+        watches.release(500_000);
+        assertThat(admission.enter(20_000)).isTrue();
+        assertThat(pool.heldBytes()).isEqualTo(620_002);
     }
 }

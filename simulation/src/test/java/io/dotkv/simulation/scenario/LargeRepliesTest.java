@@ -4,13 +4,23 @@ import static io.dotkv.simulation.SimulatedCluster.MILLI;
 import static io.dotkv.simulation.SimulatedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.commands.Command;
+import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.verbs.Verbs;
+import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.ports.Clock;
+import io.dotkv.kernel.trace.TraceContext;
 import io.dotkv.replication.api.ClientApi;
+import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Operation;
+import io.dotkv.replication.api.Principal;
 import io.dotkv.replication.api.ReplicationSettings;
 import io.dotkv.replication.api.RequestContext;
 import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.RunCommands;
+import io.dotkv.replication.local.LocalClientApi;
 import io.dotkv.simulation.SimulatedCluster;
 import io.dotkv.simulation.TamperedStorage;
 import io.dotkv.simulation.machine.FaultHooks;
@@ -25,6 +35,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -70,6 +81,35 @@ class LargeRepliesTest {
             assertThat(behindASlowLease(node, line)).hasSize(15).containsOnly(Reply.text(VALUE));
             assertThat(mostLargeReplies).isBetween(1, 5);
         }
+    }
+
+    @Test
+    void aCommandUnderLatchesGivesUpBeforeTheyExpireAndChangesNothing() {
+        CompletableFuture<Boolean> held = new CompletableFuture<>();
+        commandsPass = held;
+        var holdingAllRoom = begin("n2", "get k");
+        c.pass(10 * MILLI);
+        commandsPass = CompletableFuture.completedFuture(true);
+        Clock clock = c.node("n2").machine().clock();
+        long beganNanos = clock.monotonicNanos();
+        List<Command> delete = List.of(Command.of(Verbs.named("getdel"), Key.of("k")));
+
+        var results = c.await(new LocalClientApi(c.node("n2").replication(), clock)
+                        .execute(
+                                new RequestContext(Principal.ANONYMOUS, () -> "", "", "", TraceContext.NONE),
+                                new RunCommands(
+                                        delete,
+                                        Consistency.QUORUM,
+                                        new CommandId(1, 0),
+                                        7,
+                                        false,
+                                        beganNanos + 5 * SECOND)))
+                .orElseThrow();
+
+        assertThat(results).singleElement().asString().contains("NotApplied", "OVERLOADED");
+        assertThat(clock.monotonicNanos() - beganNanos).isLessThan(RunCommands.LATCH_MILLIS * MILLI);
+        held.complete(true);
+        assertThat(c.await(holdingAllRoom)).isEqualTo(Reply.text(VALUE));
     }
 
     /** A reply counts from the call that has room for it until its operation is answered. */

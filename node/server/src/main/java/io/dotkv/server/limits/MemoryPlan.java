@@ -133,7 +133,7 @@ public record MemoryPlan(long limit, long heap, long blockCache, long memtables,
         return Math.max(512, (leastHeapMib * 8 + 2) / 3);
     }
 
-    /** Of the heap: all that the {@link io.dotkv.kernel.HeapPool} counts, beyond which new requests wait. */
+    /** Of the heap: all that the {@link io.dotkv.kernel.HeapPool} counts, beyond which large requests wait. */
     public long poolBytes() {
         return heap / 16 * 9;
     }

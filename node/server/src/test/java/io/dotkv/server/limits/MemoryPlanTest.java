@@ -48,13 +48,15 @@ final class MemoryPlanTest {
         }
     }
 
-    /** The holders that do not wait for the pool have only their own limits. */
     @Test
-    void whatClientsKeepFitsIntoThePoolAndSoDoTheWritesOfOtherNodes() {
+    void eachGroupOfHoldersThatDoesNotWaitFitsIntoThePool() {
         for (MemoryPlan plan : List.of(of(512, 192, VALUE), of(1024, 384, VALUE))) {
             long subscriptions = plan.busBytes() / 8 * 9 + 2 * plan.inboxBytes() + plan.trackingBytes();
             long connections = plan.connections() * MemoryPlan.CONNECTION_BYTES;
+            long smallRequests = plan.requestBytes() / 8 * 9 + plan.requestBytes();
 
+            assertThat(smallRequests + plan.waitingAnswerBytes() + plan.postponedReadBytes())
+                    .isLessThan(plan.poolBytes());
             assertThat(connections + plan.watchBytes() + subscriptions).isLessThan(plan.poolBytes());
             assertThat(plan.shardQueueBytes() + 2 * plan.uncommittedBytes() + plan.replicaCallBytes())
                     .isLessThan(plan.poolBytes());
