@@ -169,6 +169,15 @@ final class CommandCoordination {
         return step(new ArrayList<>(1), nowNanos);
     }
 
+    /** Only a home that has the events of a majority may then run the command without the missing elements. */
+    List<CommandEffect> supplied(CommandEffect.SupplyHome ended, boolean hasSucceeded, long nowNanos) {
+        if (!beginsNoMore
+                && (!hasSucceeded || refused(ended.node(), ended.refusal()) == CommandRoute.Next.AFTER_PAUSE)) {
+            return List.of(pause());
+        }
+        return step(new ArrayList<>(1), nowNanos);
+    }
+
     /** A call has ended. Its changes are sent to the other replicas even if the operation has been answered already. */
     List<CommandEffect> executed(CommandEffect.Execute call, Outcome<List<Execution>> outcome, long nowNanos) {
         List<CommandEffect> effects = new ArrayList<>(2);
@@ -179,6 +188,15 @@ final class CommandCoordination {
                 && !beginsNoMore) {
             return List.of(new CommandEffect.CatchUpExpiry(
                     call.node(), commands.get(call.from()).key()));
+        } else if (outcome instanceof Outcome.Refused<List<Execution>>(Refusal refusal)
+                && refusal.cause() == Refusal.Cause.MAY_LACK_ELEMENTS
+                && !call.mode().epoch().isNone()
+                && !beginsNoMore) {
+            return List.of(new CommandEffect.SupplyHome(
+                    call.node(),
+                    targets.partitionOf(commands.get(call.from()).key()),
+                    call.mode().epoch(),
+                    refusal));
         } else if (outcome instanceof Outcome.Refused<List<Execution>>(Refusal refusal)
                 && refusal.cause() == Refusal.Cause.REPLY_TOO_LARGE
                 && !hasCallerReserved()) {

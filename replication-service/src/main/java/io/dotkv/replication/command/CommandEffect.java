@@ -7,6 +7,8 @@ import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.coordinate.RunningCoordination;
 import io.dotkv.storage.api.Execution;
+import io.dotkv.storage.api.HomeEpoch;
+import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import java.util.List;
 
@@ -32,6 +34,10 @@ sealed interface CommandEffect {
      * refused to delete a collection as expired, because it may have missed a write that has extended the expiry.
      */
     record CatchUpExpiry(NodeId node, Key key) implements CommandEffect, RunningCoordination.Call {}
+
+    /** Bring the home the events of a majority. It has refused a command, because it lacks elements of its key. */
+    record SupplyHome(NodeId node, PartitionId partition, HomeEpoch epoch, Refusal refusal)
+            implements CommandEffect, RunningCoordination.Call {}
 
     /** Resume when the partition may have a home to which commands can be sent, under the newest layout. */
     record AwaitHome(PartitionId partition) implements CommandEffect, RunningCoordination.Call {}

@@ -172,6 +172,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
             when result.isCancelled() -> ended(() -> coordination.notSent(FailureMessages::expired));
             case CommandEffect.AwaitHome(PartitionId partition) ->
                 targets.homes().await(partition, this::resume);
+            case CommandEffect.SupplyHome supply -> supply(supply);
             case CommandEffect.AwaitRoom(long bytes) -> awaitRoom(bytes);
             case CommandEffect.CatchUp call -> catchUp(call);
             case CommandEffect.CatchUpExpiry call -> catchUpExpiry(call);
@@ -426,9 +427,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
         if (!call.mode().epoch().isNone() && outcome instanceof Outcome.Refused<List<Execution>>(Refusal refusal)) {
             PartitionId partition =
                     targets.partitionOf(request.requests().getFirst().key());
-            if (refusal.cause() == Refusal.Cause.MAY_LACK_ELEMENTS) {
-                targets.homes().doubt(partition);
-            } else if (refusal.reason() != Refusal.Reason.OVERLOADED && refusal.cause() == Refusal.Cause.NONE) {
+            if (refusal.reason() != Refusal.Reason.OVERLOADED && refusal.cause() == Refusal.Cause.NONE) {
                 targets.homes().refresh(partition);
             }
         }
@@ -467,6 +466,15 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
                             request.deadlineNanos());
                     targets.topology().find(other).ifPresent(replica -> replica.execute(copy, _ -> {}));
                 });
+    }
+
+    private void supply(CommandEffect.SupplyHome call) {
+        targets.homes()
+                .supply(
+                        call.partition(),
+                        call.epoch(),
+                        hasSucceeded -> ended(() -> coordination.supplied(
+                                call, hasSucceeded, port.clock().monotonicNanos())));
     }
 
     private void catchUp(CommandEffect.CatchUp call) {

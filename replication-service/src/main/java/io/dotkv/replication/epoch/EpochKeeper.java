@@ -11,12 +11,16 @@ import io.dotkv.replication.route.Quorum;
 import io.dotkv.storage.api.EpochRequest;
 import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.HomeCall.PollAnswer;
+import io.dotkv.storage.api.HomeEpoch;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +35,9 @@ final class EpochKeeper {
 
     private static final Logger LOG = LoggerFactory.getLogger(EpochKeeper.class);
 
+    /** The missing elements may be lost, so a home is supplied with them at most once in this time. */
+    private static final long SUPPLY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final HomeGroup group;
     private final Clock clock;
     private final Scheduler scheduler;
@@ -38,9 +45,12 @@ final class EpochKeeper {
     private final EpochRounds rounds;
     private final HomeChanges.OfGroup changes;
     private final List<Runnable> waiting = new ArrayList<>();
+    private final Map<PartitionId, Supply> supplies = new TreeMap<>();
     private volatile boolean isRunning;
     private volatile boolean isOutdated;
     private Scheduler.Cancellable renewal = () -> {};
+
+    private record Supply(HomeEpoch epoch, CompletionStage<Boolean> hasSucceeded) {}
 
     EpochKeeper(HomeGroup group, LeaseTable leases, SharedPolls polls, ReplicationPorts ports, HomeChanges changes) {
         this.polls = polls;
@@ -76,6 +86,34 @@ final class EpochKeeper {
         if (begins) {
             scheduler.execute(this::round);
         }
+    }
+
+    /** See {@link Homes#supply}. It runs beside the rounds, which would hold up all commands of the partition. */
+    void supply(PartitionId partition, HomeEpoch epoch, Consumer<Boolean> taker) {
+        int home = group.electorates().getFirst().homeOf(epoch);
+        if (home < 0) {
+            taker.accept(false);
+            return;
+        }
+        Supply last = supplies.get(partition);
+        var _ = (last != null && last.epoch.equals(epoch) ? last : beginSupply(partition, epoch, home))
+                .hasSucceeded.thenAccept(taker);
+    }
+
+    private Supply beginSupply(PartitionId partition, HomeEpoch epoch, int home) {
+        Supply begun = new Supply(
+                epoch,
+                new HomeCatchUp(group, scheduler, home, new TreeMap<>(Map.of(partition, group.majority())))
+                        .run(_ -> {})
+                        .thenApply(caughtUp -> caughtUp.contains(partition)));
+        supplies.put(partition, begun);
+        var _ = begun.hasSucceeded.thenAccept(hasSucceeded -> {
+            if (!hasSucceeded) {
+                rounds.doubt(partition);
+            }
+            scheduler.schedule(() -> supplies.remove(partition, begun), hasSucceeded ? SUPPLY_NANOS : 0);
+        });
+        return begun;
     }
 
     /** The keepers of a newer topology take over. Returns the partitions whose handover they have to finish. */

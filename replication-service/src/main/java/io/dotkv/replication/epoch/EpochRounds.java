@@ -161,6 +161,11 @@ final class EpochRounds {
         }
     }
 
+    /** The home could not be brought the events that it lacks. Commands wait until it has them, or is replaced. */
+    void doubt(PartitionId partition) {
+        leases.update(partition, lease -> lease.caughtUp(false));
+    }
+
     void triedForCommands(Table<Integer, PartitionId, Quorum> tried, Set<PartitionId> caughtUp, long nowNanos) {
         observations.stillLacking(failed(tried, caughtUp), nowNanos);
     }

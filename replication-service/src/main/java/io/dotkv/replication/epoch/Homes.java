@@ -19,8 +19,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -32,14 +30,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Homes {
 
-    private static final long DOUBT_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long KNOWN_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final ReplicationPorts ports;
     private final Clock clock;
     private final HomeChanges changes;
     private final CallTickets tickets;
-    private final ConcurrentMap<PartitionId, Long> doubtedNanos = new ConcurrentHashMap<>();
     private volatile LeaseTable leases = new LeaseTable(0);
     private volatile @Nullable Topology topology;
 
@@ -148,13 +144,12 @@ public final class Homes {
         keeperOf(partition).await(task);
     }
 
-    /** The home lacks events. Has it catch up before its next command, unless that was just tried. */
-    public void doubt(PartitionId partition) {
-        long nowNanos = clock.monotonicNanos();
-        if (nowNanos - doubtedNanos.getOrDefault(partition, nowNanos - DOUBT_NANOS) >= DOUBT_NANOS) {
-            doubtedNanos.put(partition, nowNanos);
-            leases.update(partition, lease -> lease.caughtUp(false));
-        }
+    /**
+     * Brings the home of an epoch the events of a majority, because it lacks elements of a key. Commands on other keys
+     * go on meanwhile. The taker is told on the scheduler of the layer whether that has succeeded.
+     */
+    public void supply(PartitionId partition, HomeEpoch epoch, Consumer<Boolean> taker) {
+        ports.scheduler().execute(() -> keeperOf(partition).supply(partition, epoch, taker));
     }
 
     /** Finds out whether all these epochs still count at this moment. The verdict is told once, on any thread. */
