@@ -132,6 +132,20 @@ class HttpJsonTest {
     }
 
     @Test
+    void aPopWhoseAnswerNeedsAReservationRemovesOneElement() {
+        String large = "j".repeat(200_000);
+        ok("POST /v1/collections/add", "{'key': 'jobs', 'kind': 'LIST', 'elements': [{'value': '" + large + "'}]}");
+        ok("POST /v1/collections/add", "{'key': 'jobs', 'kind': 'LIST', 'elements': [{'value': 'next'}]}");
+
+        assertThat(ok("POST /v1/collections/pop", "{'key': 'jobs', 'kind': 'LIST'}")
+                        .toString())
+                .contains(large);
+        assertThat(ok("POST /v1/collections/pop", "{'key': 'jobs', 'kind': 'LIST'}")
+                        .toString())
+                .contains("next");
+    }
+
+    @Test
     void sequencesAndLocksAreJson() {
         long first = ok("POST /v1/sequences", "{'name': 'http'}").get("first").getAsLong();
         assertThat(ok("POST /v1/sequences", "{'name': 'http'}").get("first").getAsLong())
