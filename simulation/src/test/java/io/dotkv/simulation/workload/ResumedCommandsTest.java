@@ -57,6 +57,43 @@ class ResumedCommandsTest {
         CompletableFuture<String> replies = begin(parts[0], parts[1]);
         c.pass(turn * MILLI / 2);
         assertThat(replies).isNotDone();
+        failHome(turn);
+        assertThat(c.await(replies)).isEqualTo(parts[2]);
+    }
+
+    static IntStream turns() {
+        return IntStream.range(0, Soak.size(2, 15));
+    }
+
+    /** Each round counts in {@code k} and in a new key. Beyond 10,000 groups, the transaction has no latches. */
+    @ParameterizedTest
+    @MethodSource("turns")
+    void aLargeTransactionGoesOnAndRunsEachCommandOnce(int turn) {
+        int rounds = turn % 3 == 2 ? 10_500 : 7_000;
+        c.commanded(numbered(rounds, "c#").split(" "));
+        CompletableFuture<String> replies = begin("DEL k", "MULTI;" + numbered(rounds, "INCR k;INCR c#;", "") + "EXEC");
+        c.pass(turn * MILLI);
+        assertThat(replies).isNotDone();
+
+        failHome(turn);
+
+        assertThat(c.await(replies)).isEqualTo(numbered(rounds + 1, "# 1").substring("0 1 ".length()));
+        assertThat(c.await(send("GET k;GET c0;GET c" + (rounds - 1)))).isEqualTo(rounds + " 1 1");
+    }
+
+    /** Another client may have seen the field expired during the takeover. */
+    @Test
+    void aResumedTransactionRenewsNoField() {
+        CompletableFuture<String> reply =
+                begin("HSET s f v", "MULTI;" + numbered(13_000, "INCR k;", "") + "HEXPIRE s 1000 FIELDS 1 f;EXEC");
+
+        c.node("n1").kill();
+
+        assertThat(c.await(reply)).startsWith("UNKNOWN");
+        assertThat(c.await(send("HTTL s FIELDS 1 f"))).isEqualTo("-1");
+    }
+
+    private void failHome(int turn) {
         switch (turn % 5) {
             case 0 -> c.node("n1").kill();
             case 1 -> c.cut("n1", "n2", "n3");
@@ -64,7 +101,6 @@ class ResumedCommandsTest {
             case 3 -> c.node("n1").pause(3 * SECOND);
             default -> c.node("n1").stop();
         }
-        assertThat(c.await(replies)).isEqualTo(parts[2]);
     }
 
     @Test
@@ -126,8 +162,12 @@ class ResumedCommandsTest {
     }
 
     private static String numbered(int count, String pattern) {
+        return numbered(count, pattern, " ");
+    }
+
+    private static String numbered(int count, String pattern, String separator) {
         return IntStream.range(0, count)
                 .mapToObj(number -> pattern.replace("#", Integer.toString(number)))
-                .collect(Collectors.joining(" "));
+                .collect(Collectors.joining(separator));
     }
 }

@@ -19,7 +19,8 @@ record ProgramPath(Scope scope, Reach reach) {
     boolean resumes() {
         return hasHome()
                 && scope.writes()
-                && (scope.form() == Scope.Form.COMMAND || scope.form() == Scope.Form.TWO_DATABASES);
+                && scope.form() != Scope.Form.SCRIPT
+                && scope.form() != Scope.Form.TRANSACTION;
     }
 
     boolean hasHome() {

@@ -8,10 +8,11 @@ import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.redis.program.ProgramStep;
+import io.dotkv.replication.api.StagedWrites;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -21,15 +22,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a command that commits several times go on at the next home. Before each commit but the last, it reads the
- * versions of its keys. If its {@link LatchedRun} then loses the home, a new run finds the same versions, repeats the
- * writes since that commit, and takes over. If a version or a reply differs, the command fails as the first run has.
+ * Lets a command or plain transaction that commits several times go on at the next home. Before each commit but the
+ * last, it reads the versions of its keys. If its {@link LatchedRun} then loses the home, a new run finds the same
+ * versions, repeats the writes since that commit, and takes over. If a version or a reply differs, the command fails as
+ * the first run has.
  *
  * <p>One step at a time, on any thread.
  */
 final class ResumableCommand {
 
-    private static final int MAX_KEYS = 64;
+    /** The most versions that are read before a full commit, so that they cost less than its writes. */
+    private static final int MAX_KEYS = StagedWrites.MAX_ATOMIC_WRITES;
+
+    /** The same before the commit of one step of a long command. */
+    private static final int MAX_KEYS_OF_STEP = 64;
+
     private static final int MAX_RUNS = 32;
 
     /** A home accepts the instant of a run only up to 10 s before or after its latches, and else takes the present. */
@@ -42,13 +49,17 @@ final class ResumableCommand {
     private static final Set<String> NEVER_RESUMED =
             Set.of("hexpire", "hpexpire", "hexpireat", "hpexpireat", "hpersist", "hgetex", ".version");
 
+    /** @param keys the first of {@link #used} */
     private record Checkpoint(List<Key> keys, List<Bytes> versions) {}
 
     private record Done(ProgramStep step, List<Reply> replies) {}
 
     private final Requester caller;
     private final List<Done> sinceCommit = new ArrayList<>(0);
-    private final LinkedHashSet<Key> used = new LinkedHashSet<>();
+
+    /** The keys that the steps have named, each with its position. */
+    private final LinkedHashMap<Key, Integer> used = new LinkedHashMap<>();
+
     private LatchedRun run;
     private int runs = 1;
     private boolean isResumable = true;
@@ -57,6 +68,9 @@ final class ResumableCommand {
 
     /** What the keys are like if the present step commits. */
     private @Nullable Checkpoint upcoming;
+
+    /** The error that has ended the run before the present one. */
+    private Reply.@Nullable Failed interruption;
 
     /** The error of all further steps, if no run could take over. */
     private Reply.@Nullable Failed lost;
@@ -73,13 +87,23 @@ final class ResumableCommand {
         } else if (step instanceof ProgramStep.Begin first) {
             begin = first;
         } else if (step instanceof ProgramStep.Run some) {
+            if (some.commands().stream()
+                    .anyMatch(each -> NEVER_RESUMED.contains(each.verb().name()))) {
+                isResumable = false;
+                if (interruption != null) {
+                    return giveUp(interruption);
+                }
+            }
             some.commands().forEach(this::note);
         }
         boolean commits = endsPart || (step instanceof ProgramStep.Run && run.isFull());
         if (!commits && committed == null) {
             return run.askHere(step);
         }
-        return (commits ? prepareCheckpoint().thenCompose(_ -> run.askHere(step)) : run.askHere(step))
+        return (commits
+                        ? prepareCheckpoint(endsPart ? MAX_KEYS_OF_STEP : MAX_KEYS)
+                                .thenCompose(_ -> run.askHere(step))
+                        : run.askHere(step))
                 .whenComplete((_, _) -> upcoming = null)
                 .thenApply(results -> noted(step, results))
                 .exceptionallyCompose(thrown -> resume(Errors.of(thrown)).thenCompose(_ -> ask(step, endsPart)));
@@ -87,9 +111,8 @@ final class ResumableCommand {
 
     private void note(Command command) {
         if (isResumable) {
-            used.add(command.key());
-            isResumable = used.size() <= MAX_KEYS
-                    && !NEVER_RESUMED.contains(command.verb().name());
+            used.putIfAbsent(command.key(), used.size());
+            isResumable = used.size() <= MAX_KEYS;
         }
     }
 
@@ -105,9 +128,9 @@ final class ResumableCommand {
         return run;
     }
 
-    private CompletableFuture<?> prepareCheckpoint() {
-        List<Key> keys = List.copyOf(used);
-        return isResumable && keys.stream().allMatch(run::mayRead)
+    private CompletableFuture<?> prepareCheckpoint(int mostKeys) {
+        List<Key> keys = isResumable && used.size() <= mostKeys ? List.copyOf(used.keySet()) : List.of();
+        return !keys.isEmpty() && keys.stream().allMatch(run::mayRead)
                 ? read(keys)
                         .thenAccept(now -> upcoming = now.versions.size() == keys.size() ? now : null)
                         .toCompletableFuture()
@@ -128,8 +151,8 @@ final class ResumableCommand {
 
     private CompletionStage<List<Reply>> runAll(List<Command> commands, @Nullable String origin) {
         List<Reply> replies = new ArrayList<>();
-        return Requester.repeat(() -> run.askHere(
-                                new ProgramStep.Run(commands.subList(replies.size(), commands.size()), origin))
+        return Requester.repeat(() -> run.askHere(new ProgramStep.Run(
+                                commands.subList(replies.size(), Database.endOfCall(commands, replies.size())), origin))
                         .thenApply(some -> replies.addAll(repliesOf(some)) && replies.size() < commands.size()))
                 .thenApply(_ -> replies);
     }
@@ -142,10 +165,18 @@ final class ResumableCommand {
         if (step instanceof ProgramStep.Run some && some.commands().stream().anyMatch(Command::writes)) {
             List<Command> ran = List.copyOf(some.commands().subList(0, results.size()));
             sinceCommit.add(new Done(new ProgramStep.Run(ran, some.origin()), repliesOf(results)));
+        } else if (step instanceof ProgramStep.Run reads
+                && !reads.commands().stream().allMatch(this::hasVersion)) {
+            // Reads are not repeated, so only a version can show that their replies still hold.
+            committed = null;
         } else if (step instanceof ProgramStep.Barrier) {
             sinceCommit.add(new Done(step, List.of()));
         }
         return results;
+    }
+
+    private boolean hasVersion(Command read) {
+        return committed != null && used.getOrDefault(read.key(), MAX_KEYS) < committed.keys.size();
     }
 
     private boolean mayResume(Reply.Failed error) {
@@ -153,8 +184,7 @@ final class ResumableCommand {
                 && committed != null
                 && runs < MAX_RUNS
                 && error.cause() == Reply.Cause.NOT_APPLIED
-                && run.wasInterrupted()
-                && committed.keys.size() == used.size();
+                && run.wasInterrupted();
     }
 
     /** Completes when a new run has all that the failed one had before its last step. Otherwise gives the error. */
@@ -164,13 +194,13 @@ final class ResumableCommand {
             committed = null;
             return CompletableFuture.failedFuture(new CommandException(error));
         }
-        return takeOver(error).thenCompose(isSame -> {
-            if (isSame) {
-                return CompletableFuture.completedFuture(true);
-            }
-            lost = error;
-            return run.abandon(error).thenCompose(_ -> CompletableFuture.failedFuture(new CommandException(error)));
-        });
+        interruption = error;
+        return takeOver(error).thenCompose(isSame -> isSame ? CompletableFuture.completedFuture(true) : giveUp(error));
+    }
+
+    private <T> CompletableFuture<T> giveUp(Reply.Failed error) {
+        lost = error;
+        return run.abandon(error).thenCompose(_ -> CompletableFuture.failedFuture(new CommandException(error)));
     }
 
     private CompletionStage<Boolean> takeOver(Reply.Failed error) {
@@ -183,8 +213,9 @@ final class ResumableCommand {
                     return run.askHere(Objects.requireNonNull(begin));
                 })
                 .thenCompose(_ -> read(last.keys))
-                .thenCompose(
-                        now -> now.equals(last) ? expiresNothing(last.keys) : CompletableFuture.completedFuture(false))
+                .thenCompose(now -> now.equals(last)
+                        ? expiresNothing(List.copyOf(used.keySet()))
+                        : CompletableFuture.completedFuture(false))
                 .thenCompose(isSafe -> isSafe ? repeatWrites() : CompletableFuture.completedFuture(false))
                 .exceptionallyCompose(thrown ->
                         mayResume(Errors.of(thrown)) ? takeOver(error) : CompletableFuture.completedFuture(false));

@@ -3,12 +3,14 @@ package io.dotkv.redis.forward;
 import io.dotkv.commands.Argument;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.database.Database;
+import io.dotkv.redis.database.Scope;
 import io.dotkv.redis.session.ClientProgram;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.CommandSpec.Flag;
 import io.dotkv.redis.session.CommandTable;
 import io.dotkv.redis.session.ReadListener;
 import io.dotkv.redis.session.Session;
+import io.dotkv.replication.api.StagedWrites;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -35,6 +37,15 @@ final class ForwardingRules {
                 || session.isMonitor()
                 || !session.share().covered().isAll()
                 || (reads != null && reads.followsCalls());
+    }
+
+    /**
+     * Whether a transaction may need several commits, and can go on at the next home if it stays with its client. Its
+     * commands travel together, so they cost few round trips.
+     */
+    static boolean outlivesHome(ClientProgram program, Scope scope) {
+        return scope.form() == Scope.Form.PLAIN_TRANSACTION
+                && program.requests().size() > StagedWrites.MAX_ATOMIC_WRITES / 2;
     }
 
     /** The requests that run a script or function. Null if the program cannot be forwarded. */

@@ -50,7 +50,10 @@ public final class ProgramForwarder implements ProgramRoute {
         ports.home().countProgram();
         NodeId home = otherHome(program, scope);
         Bus bus = ports.bus();
-        if (home == null || ForwardingRules.holdsPrograms(session) || (bus != null && bus.isOverloaded())) {
+        if (home == null
+                || ForwardingRules.holdsPrograms(session)
+                || ForwardingRules.outlivesHome(program, scope)
+                || (bus != null && bus.isOverloaded())) {
             return here.get();
         }
         List<Request> scripts = ForwardingRules.scriptsOf(program, session.commands());
