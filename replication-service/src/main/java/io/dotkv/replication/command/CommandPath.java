@@ -112,12 +112,14 @@ sealed interface CommandPath {
     private static @Nullable Direct direct(RunCommands operation, TopologyTargets targets) {
         ReplicaClient storage = targets.topology().all().getFirst();
         NodeId own = storage.node();
-        if (!storage.isOwn() || !storage.storage().isInProcess() || !targets.isFirstForAll(own, operation.requests())) {
+        if (!storage.isOwn() || !storage.storage().isInProcess()) {
             return null;
         }
         StagedWrites staged = operation.staged();
         if (staged == null && !isSingleRead(operation)) {
-            return operation.requests().getFirst() instanceof LatchRequest && operation.isFollowUp()
+            return operation.requests().getFirst() instanceof LatchRequest
+                            && operation.isFollowUp()
+                            && targets.isFirstForAll(own, operation.requests())
                     ? new Direct(HomeEpoch.NONE)
                     : null;
         }
@@ -125,6 +127,9 @@ sealed interface CommandPath {
         HomeEpoch epoch = null;
         for (KeyRequest command : operation.requests()) {
             PartitionId partition = targets.partitionOf(command.key());
+            if (!targets.isFirstFor(own, partition)) {
+                return null;
+            }
             HomeEpoch its = targets.epochOf(partition, command);
             NodeId origin = staged == null ? own : staged.originFor(command.key());
             if (!(origin == null ? targets.takesPrograms(own) : origin.equals(own))

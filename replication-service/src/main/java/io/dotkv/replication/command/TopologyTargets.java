@@ -147,13 +147,16 @@ record TopologyTargets(Topology topology, Consistency level, LagCheck lag, Homes
     /** Whether a node comes first for the keys of all requests, and no other one is known to be their home still. */
     boolean isFirstForAll(NodeId node, List<? extends KeyRequest> requests) {
         for (KeyRequest request : requests) {
-            PartitionId partition = partitionOf(request.key());
-            if (!topology.ranked(partition, level).getFirst().node().equals(node)
-                    || !node.equals(preferred(partition, _ -> true))) {
+            if (!isFirstFor(node, partitionOf(request.key()))) {
                 return false;
             }
         }
         return true;
+    }
+
+    boolean isFirstFor(NodeId node, PartitionId partition) {
+        return topology.ranked(partition, level).getFirst().node().equals(node)
+                && node.equals(preferred(partition, _ -> true));
     }
 
     /**

@@ -144,7 +144,8 @@ final class RoomCheck {
     /** Why a call is refused; null when it is not. */
     @Nullable
     Refusal refusal(StorageState state, StorageCall<?> call) {
-        Level level = level();
+        // The shard judges each command when it knows the effect.
+        Level level = call instanceof Requests.Execute || call instanceof Requests.Read ? Level.ROOM : level();
         return level == Level.ROOM || takes(level, state, call) ? null : refusal(state);
     }
 
