@@ -1,5 +1,6 @@
 package io.dotkv.replication.coordinate;
 
+import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
@@ -7,6 +8,7 @@ import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.Row;
+import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Operation;
@@ -19,10 +21,14 @@ import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.Requests;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** The shell of one {@link ReadCoordination}. */
 public final class PendingRead extends RunningCoordination<ReadEffect> {
@@ -47,6 +53,12 @@ public final class PendingRead extends RunningCoordination<ReadEffect> {
      */
     private volatile Row held = Row.EMPTY;
 
+    /** The last call to each replica. A replica is asked again only when all calls have ended. */
+    private final AtomicReferenceArray<Scheduler.@Nullable Cancellable> calls;
+
+    private volatile boolean hasLargeRow;
+    private volatile boolean hasCancelled;
+
     /** @param session what the answer has to reflect */
     public PendingRead(Operation.Read read, DotSet session, Topology topology, RequestPorts port) {
         super("coordinate read", port);
@@ -59,6 +71,7 @@ public final class PendingRead extends RunningCoordination<ReadEffect> {
         span.set("dotkv.partition", partition.number());
         this.replicas = topology.preferred(partition);
         this.heldOf = new long[replicas.length];
+        this.calls = new AtomicReferenceArray<>(replicas.length);
         this.againNanos = port.settings().timing().hedgeNanos();
         this.hasSession = !session.isEmpty();
         Consistency level = topology.levelOf(read, partition);
@@ -114,41 +127,74 @@ public final class PendingRead extends RunningCoordination<ReadEffect> {
 
     private void answered(int replica, Outcome<Row> outcome) {
         topology.saw(outcome);
-        decide(() ->
-                hasRoomFor(replica, outcome) ? coordination.answered(replica, outcome) : coordination.overloaded());
+        decide(() -> outcome instanceof Outcome.Done<Row>(Row row)
+                ? take(replica, row)
+                : coordination.answered(replica, outcome));
         closed();
     }
 
-    /**
-     * Whether the row of an answer may be held: rows are as large as their values, and there may be many reads at once.
-     */
-    private boolean hasRoomFor(int replica, Outcome<Row> outcome) {
-        if (!(outcome instanceof Outcome.Done<Row>(Row row))) {
-            return true;
+    /** Holds a row if there is room for it. Large rows with the same leaves share them, and count once. */
+    private List<ReadEffect> take(int replica, Row row) {
+        long bytes = Leaf.sizeBytes(row.leaves());
+        boolean isLarge = bytes > ByteBudget.SMALL_BYTES;
+        if (isLarge) {
+            hasLargeRow = true;
+        }
+        if (isLarge && row.leaves().equals(held.leaves())) {
+            return coordination.answered(replica, Outcome.done(new Row(held.leaves(), row.context())));
         }
         // A replica that is asked again answers with a row in place of the former.
-        long bytes = Math.max(0, Leaf.sizeBytes(row.leaves()) - heldOf[replica]);
-        if (!hold(bytes)) {
-            return false;
+        long moreBytes = Math.max(0, bytes - heldOf[replica]);
+        if (!hold(moreBytes)) {
+            return coordination.overloaded();
         }
-        heldOf[replica] += bytes;
+        heldOf[replica] += moreBytes;
         held = row;
-        return true;
+        return coordination.answered(replica, Outcome.done(row));
+    }
+
+    private void ask(int replica) {
+        if (hasCancelled) {
+            answered(replica, Outcome.unknown("the read has ended"));
+            return;
+        }
+        Scheduler.Cancellable call = replicas[replica].read(request(), outcome -> answered(replica, outcome));
+        calls.set(replica, call);
+        if (hasCancelled) {
+            call.cancel();
+        }
+    }
+
+    /**
+     * Ends the calls of a read that has its answer, if its rows are large. They stay in memory while a call is open, so
+     * a replica that hangs would keep all other large reads out.
+     */
+    private void cancelIfLarge() {
+        if (hasLargeRow) {
+            hasCancelled = true;
+            IntStream.range(0, calls.length())
+                    .mapToObj(calls::get)
+                    .filter(Objects::nonNull)
+                    .forEach(Scheduler.Cancellable::cancel);
+        }
     }
 
     @Override
     protected void carryOut(ReadEffect effect) {
         switch (effect) {
-            case ReadEffect.Ask(int replica) ->
-                replicas[replica].read(request(), outcome -> answered(replica, outcome));
-            case ReadEffect.Answer(Row row, List<NodeId> answeredBy) ->
+            case ReadEffect.Ask(int replica) -> ask(replica);
+            case ReadEffect.Answer(Row row, List<NodeId> answeredBy) -> {
+                cancelIfLarge();
                 reply(result, new Result.Done<>(new JoinedRow(row, answeredBy)), 0);
-            case ReadEffect.Fail(Failure failure) ->
+            }
+            case ReadEffect.Fail(Failure failure) -> {
+                cancelIfLarge();
                 replyFailed(
                         result,
                         topology,
                         new LayoutRetry.Otherwise<>(new Result.NotApplied<>(failure), 0, deadlineNanos),
                         newer -> new PendingRead(read, session, newer, port).start(Function.identity()));
+            }
             case ReadEffect.Settle(int replica, Delta delta) ->
                 replicas[replica].apply(
                         new Requests.Apply(topology.placement(), delta, "", deadlineNanos),

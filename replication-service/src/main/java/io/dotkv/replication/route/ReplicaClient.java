@@ -5,6 +5,7 @@ import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.Row;
+import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.replication.api.ReplicationSettings;
 import io.dotkv.storage.api.BatchCall;
 import io.dotkv.storage.api.CommandBatch;
@@ -250,8 +251,9 @@ public final class ReplicaClient {
         return calls.get();
     }
 
-    public void read(Requests.Read request, Consumer<Outcome<Row>> taker) {
-        send("read", request, 0, taker);
+    /** If the call is cancelled, the taker gets an unknown outcome at once. */
+    public Scheduler.Cancellable read(Requests.Read request, Consumer<Outcome<Row>> taker) {
+        return send("read", request, 0, taker);
     }
 
     public void apply(Requests.Apply request, Consumer<Outcome<Confirmation>> taker) {
@@ -345,20 +347,22 @@ public final class ReplicaClient {
                 (outcome, error) -> taker.accept(error == null ? outcome : Outcome.unknown("failed: " + error)));
     }
 
-    private <T> void send(String name, StorageCall<T> call, long size, Consumer<Outcome<T>> taker) {
+    private <T> Scheduler.Cancellable send(String name, StorageCall<T> call, long size, Consumer<Outcome<T>> taker) {
         if (enter(size)) {
-            finish(name, call, size, taker);
-        } else {
-            taker.accept(full());
+            return finish(name, call, size, taker);
         }
+        taker.accept(full());
+        return () -> {};
     }
 
-    private <T> void finish(String name, StorageCall<T> call, long size, Consumer<Outcome<T>> taker) {
-        onEnd(TracedCalls.call(name, node, () -> storage.call(call)), outcome -> {
+    private <T> Scheduler.Cancellable finish(String name, StorageCall<T> call, long size, Consumer<Outcome<T>> taker) {
+        CompletionStage<Outcome<T>> answer = TracedCalls.call(name, node, () -> storage.call(call));
+        onEnd(answer, outcome -> {
             bytes.release(size);
             calls.decrementAndGet();
             taker.accept(outcome);
         });
+        return () -> answer.toCompletableFuture().cancel(false);
     }
 
     private boolean enter(long size) {

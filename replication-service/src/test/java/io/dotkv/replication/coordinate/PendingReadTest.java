@@ -18,6 +18,7 @@ import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.ReplicationPorts;
 import io.dotkv.replication.api.ReplicationSettings;
+import io.dotkv.replication.api.Result;
 import io.dotkv.replication.local.LocalReplication;
 import io.dotkv.replication.route.UnreachableStorage;
 import io.dotkv.storage.api.AssignmentAck;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -74,6 +76,28 @@ class PendingReadTest {
         assertThat(peers.reads).extracting(Requests.Read::held).containsExactly(Row.EMPTY);
     }
 
+    /** Together, the gets have more than the memory for requests. */
+    @Test
+    void aReplicaThatHangsKeepsNoLargeGetOut() {
+        Row large = new Row(
+                List.of(new Leaf(DOT, Bytes.EMPTY, HybridTime.ZERO, Bytes.wrap(new byte[1 << 20]))), DotSet.of(DOT));
+        own.row.complete(Outcome.done(large));
+        peers.row.complete(Outcome.done(large));
+        assertThat(time.runUntil(() -> replication.status().assigned(), SECOND)).isTrue();
+
+        for (int round = 0; round < 300; round++) {
+            CompletableFuture<Outcome<Row>> hung = new CompletableFuture<>();
+            peers.next = hung;
+            var get = replication
+                    .read(new Operation.Read(Key.of("k"), Consistency.QUORUM, time.monotonicNanos() + 600 * SECOND))
+                    .toCompletableFuture();
+
+            assertThat(time.runUntil(get::isDone, SECOND)).isTrue();
+            assertThat(get.join()).isInstanceOf(Result.Done.class);
+            assertThat(hung).isCancelled();
+        }
+    }
+
     private void get() {
         assertThat(time.runUntil(() -> replication.status().assigned(), SECOND)).isTrue();
         var _ = replication.read(new Operation.Read(Key.of("k"), Consistency.QUORUM, time.monotonicNanos() + SECOND));
@@ -83,6 +107,9 @@ class PendingReadTest {
     private static final class Replica extends UnreachableStorage {
         private final List<Requests.Read> reads = new ArrayList<>();
         private final CompletableFuture<Outcome<Row>> row = new CompletableFuture<>();
+
+        /** Takes the place of {@link #row} for one read. */
+        private @Nullable CompletableFuture<Outcome<Row>> next;
 
         Replica() {
             super(new NodeId("any"));
@@ -96,7 +123,9 @@ class PendingReadTest {
                             1, Optional.of(DOT.actor()), 1, 0, "", List.of(), List.of(), List.of()))));
                 case Requests.Read it -> {
                     reads.add(it);
-                    yield it.answeredBy(row);
+                    var answer = next == null ? row : next;
+                    next = null;
+                    yield it.answeredBy(answer);
                 }
                 default -> super.call(call);
             };

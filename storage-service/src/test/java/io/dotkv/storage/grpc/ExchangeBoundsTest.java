@@ -118,6 +118,17 @@ class ExchangeBoundsTest {
     }
 
     @Test
+    void cancelledReadsMakeRoomBeforeTheirDeadline() {
+        try (InProcess both = InProcess.connectedTo(new DeafService(), SMALL)) {
+            for (int call = 0; call < 100; call++) {
+                assertThat(both.read().toCompletableFuture().cancel(false)).isTrue();
+            }
+            both.time.runFor(SECOND / 4);
+            assertThat(both.read()).isNotDone();
+        }
+    }
+
+    @Test
     void aCallOrAnAnswerLargerThanAMessageIsRefusedByItselfAndTheStreamStays() {
         try (InProcess both = InProcess.connected(SMALL, Runnable::run)) {
             String tooLarge = "x".repeat(40_000);

@@ -178,8 +178,8 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
     }
 
     /**
-     * Ends the calls whose deadline has passed, tells the peer of calls that their callers have given up, and sends a
-     * probe, which is a heartbeat, if one is due.
+     * Ends the calls that are cancelled or past their deadline, tells the peer of calls that their callers have given
+     * up, and sends a probe, which is a heartbeat, if one is due.
      *
      * <p>While the {@link #verdict} is not {@code ALIVE}, calls stay in the queue. Such a call can still move to
      * another stream, and if its time runs out, it surely was not executed. Sending resumes when the peer counts as
@@ -191,7 +191,7 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
                 silence.look(nowNanos, isWaiting() ? 0 : idleProbeNanos) == SilenceDetector.Verdict.ALIVE && wasSilent;
         long dueNanos = nowNanos - settings.timeouts().grace().toNanos();
         pending.forEach(call -> {
-            if (call.deadlineNanos() - dueNanos < 0) {
+            if (call.deadlineNanos() - dueNanos < 0 || call.isCancelled()) {
                 abandon(call, Refusal.Reason.EXPIRED, "the storage at " + peer + " did not answer before the deadline");
                 someEndedUnsent = true;
             } else if (call.turnsGivenUp()) {

@@ -133,6 +133,11 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
         return false;
     }
 
+    /** Whether the caller has cancelled a read, which then need not be kept. */
+    boolean isCancelled() {
+        return false;
+    }
+
     /** Whether the call is about batches. Only while it is encoded and not yet sent. */
     final boolean isAboutBatches() {
         return message != null && message.hasBatch();

@@ -6,6 +6,7 @@ import io.dotkv.proto.storage.v1.Reply;
 import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Refusal;
+import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.strict.PaxosCall;
 import io.dotkv.storage.grpc.packed.PackedRecord;
 import java.util.concurrent.CompletableFuture;
@@ -43,6 +44,11 @@ public final class SingleCall<Q, T> extends PendingCall {
     @Override
     boolean isProposal() {
         return request instanceof PaxosCall call && call.step() instanceof PaxosCall.Propose;
+    }
+
+    @Override
+    boolean isCancelled() {
+        return request instanceof Requests.Read && answer.isCancelled();
     }
 
     @Override
