@@ -113,7 +113,8 @@ final class GuardedNode implements AutoCloseable {
                 new ByteBudget(1 << 20),
                 new ByteBudget(1 << 20),
                 () -> Runnable::run,
-                new LoopScheduler(loop.next()));
+                new LoopScheduler(loop.next()),
+                _ -> {});
         Stream.of(
                         security.service(),
                         new Members(),

@@ -14,6 +14,14 @@ public record ClientMemory(MemoryAccount requests, MemoryAccount replies) {
     /** A message of gRPC or HTTP is in memory as bytes, as a parsed message, and as an operation or a result. */
     public static final int COPIES_OF_MESSAGE = 3;
 
+    /**
+     * How long a client of gRPC or HTTP may not move while others wait for its memory. The progress of an answer cannot
+     * be seen, so the client gets the time that its unread bytes need at 256 KiB a second.
+     */
+    public static long patienceSeconds(long unreadBytes) {
+        return 5 + unreadBytes / (256 << 10);
+    }
+
     public ClientMemory(long requestBytes, long replyBytes) {
         this(new MemoryAccount(requestBytes), new MemoryAccount(replyBytes));
     }

@@ -25,6 +25,7 @@ import io.dotkv.replication.strict.grpc.LockGrpcService;
 import io.dotkv.replication.strict.grpc.StrictGrpcService;
 import io.dotkv.security.NodeSecurity;
 import io.dotkv.server.LayerService;
+import io.dotkv.server.connection.CallRoom;
 import io.dotkv.server.connection.UnreadStreams;
 import io.dotkv.telemetry.live.LiveSettings;
 import io.dotkv.telemetry.live.ReplicationLimits;
@@ -62,8 +63,8 @@ record ClientServices(
         Rpcs rpcs =
                 new Rpcs(api, NodeSecurity::caller, clock, rpcSettings(diagnostics.live()), streams, measured::failed);
         ByteBudget postponed = heap.budget(settings.memory().postponedReadBytes());
-        Pipelines pipelines =
-                new Pipelines(rpcs, memory, answers, postponed, ports.loops()::current, ports.scheduler());
+        Pipelines pipelines = new Pipelines(
+                rpcs, memory, answers, postponed, ports.loops()::current, ports.scheduler(), CallRoom::disconnect);
         UnreadStreams unread = new UnreadStreams(ports.scheduler());
         RequestIds requestIds = new RequestIds(ports.random());
         LayoutHeader layout = new LayoutHeader(local::layoutVersion);

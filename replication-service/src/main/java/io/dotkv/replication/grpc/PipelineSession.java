@@ -28,6 +28,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +67,11 @@ final class PipelineSession<Q extends MessageLite, R extends MessageLite> implem
     private final SerialTask writer;
     private final PostponedReads postponed;
 
+    private final StallWatch stall;
+
+    /** Its part of {@link #waiting}. */
+    private final AtomicLong waitingBytes = new AtomicLong();
+
     private long handedBytes;
     private int arrived;
     private volatile @Nullable Future<?> session;
@@ -73,7 +79,12 @@ final class PipelineSession<Q extends MessageLite, R extends MessageLite> implem
     private volatile boolean halfClosed;
     private volatile boolean over;
 
-    PipelineSession(Pipelines shared, PipelineProtocol<Q, R> protocol, RequestContext context, StreamObserver<R> out) {
+    PipelineSession(
+            Pipelines shared,
+            PipelineProtocol<Q, R> protocol,
+            RequestContext context,
+            StreamObserver<R> out,
+            Runnable disconnect) {
         this.protocol = protocol;
         this.rpcs = shared.rpcs();
         this.context = context;
@@ -84,6 +95,7 @@ final class PipelineSession<Q extends MessageLite, R extends MessageLite> implem
         this.writer = new SerialTask(loop, this::write);
         this.out = (ServerCallStreamObserver<R>) out;
         this.postponed = new PostponedReads(shared.memory().replies(), shared.timers(), this::hasReadAll);
+        this.stall = new StallWatch(shared.timers(), this::isRoomAwaited, disconnect);
     }
 
     PipelineSession<Q, R> begin() {
@@ -153,6 +165,10 @@ final class PipelineSession<Q extends MessageLite, R extends MessageLite> implem
         return room.heldBytes() > room.maxBytes() / 2 && !hasReadAll();
     }
 
+    private boolean isRoomAwaited() {
+        return room.heldBytes() > room.maxBytes() / 2 && waiting.heldBytes() > waitingBytes.get();
+    }
+
     private boolean hasReadAll() {
         return answers.isEmpty() && out.isReady();
     }
@@ -174,6 +190,7 @@ final class PipelineSession<Q extends MessageLite, R extends MessageLite> implem
             // The transport has sent what it was handed before, all but a little.
             room.release(handedBytes);
             handedBytes = 0;
+            stall.moved();
             R next = answers.poll();
             if (next == null) {
                 break;
@@ -185,6 +202,8 @@ final class PipelineSession<Q extends MessageLite, R extends MessageLite> implem
         if (over) {
             forget();
             return;
+        } else if (handedBytes > ByteBudget.SMALL_BYTES || (!answers.isEmpty() && !out.isReady())) {
+            stall.blocked(handedBytes);
         }
         postponed.proceedIfRead();
         if (written > 0) {
@@ -207,6 +226,7 @@ final class PipelineSession<Q extends MessageLite, R extends MessageLite> implem
     }
 
     private void forget() {
+        stall.moved();
         room.release(handedBytes);
         handedBytes = 0;
         for (R unsent = answers.poll(); unsent != null; unsent = answers.poll()) {
@@ -266,7 +286,9 @@ final class PipelineSession<Q extends MessageLite, R extends MessageLite> implem
             }
             if (overload != null) {
                 postponed.remove(this);
-                waiting.release(isCounted.getAndSet(false) ? sizeBytes : 0);
+                long counted = isCounted.getAndSet(false) ? sizeBytes : 0;
+                waiting.release(counted);
+                waitingBytes.addAndGet(-counted);
             }
         }
 
@@ -335,6 +357,7 @@ final class PipelineSession<Q extends MessageLite, R extends MessageLite> implem
 
         private boolean count() {
             boolean hasRoom = waiting.tryTake(sizeBytes);
+            waitingBytes.addAndGet(hasRoom ? sizeBytes : 0);
             isCounted.set(hasRoom);
             return hasRoom;
         }

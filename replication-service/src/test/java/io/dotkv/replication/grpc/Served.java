@@ -49,7 +49,8 @@ public final class Served implements AutoCloseable {
                                     room,
                                     new ByteBudget(1 << 20),
                                     () -> Runnable::run,
-                                    new SimulatedTime(1)),
+                                    new SimulatedTime(1),
+                                    _ -> {}),
                             requestIds))
                     .build()
                     .start();

@@ -2,6 +2,7 @@ package io.dotkv.server.connection;
 
 import io.dotkv.kernel.ClientMemory;
 import io.dotkv.kernel.MemoryAccount;
+import io.grpc.ServerCall;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -16,11 +17,6 @@ import org.slf4j.LoggerFactory;
 public final class CallRoom {
 
     private static final Logger LOG = LoggerFactory.getLogger(CallRoom.class);
-
-    private static final int STALL_SECONDS = 5;
-
-    /** The progress of answers cannot be seen, so a client gets the time that all its answers need at this rate. */
-    private static final long SLOWEST_BYTES_OF_SECOND = 256 << 10;
 
     private final OpenConnection connection;
     private final MemoryAccount account;
@@ -85,14 +81,26 @@ public final class CallRoom {
         }
         long seconds = hasMoved ? 0 : stalledSeconds;
         hasMoved = false;
-        if (seconds >= STALL_SECONDS + connection.unreadBytes().get() / SLOWEST_BYTES_OF_SECOND
+        if (seconds >= ClientMemory.patienceSeconds(connection.unreadBytes().get())
                 && account.waiters() > 0
                 && reservation.isInTheWay()) {
-            LOG.warn("The connection from {} is closed: it hangs, and others wait for its memory.", connection.from());
-            connection.abort();
+            disconnect(connection);
         } else {
             var _ = connection.loop().schedule(() -> watch(seconds + 1), 1, TimeUnit.SECONDS);
         }
+    }
+
+    /** Closes the connection of a call whose client hangs. */
+    public static void disconnect(ServerCall<?, ?> call) {
+        OpenConnection connection = call.getAttributes().get(OpenConnection.KEY);
+        if (connection != null) {
+            disconnect(connection);
+        }
+    }
+
+    private static void disconnect(OpenConnection connection) {
+        LOG.warn("The connection from {} is closed: it hangs, and others wait for its memory.", connection.from());
+        connection.abort();
     }
 
     /** The call has ended. */
