@@ -42,6 +42,19 @@ class GroupDeliveryTest {
     }
 
     @Test
+    void aLateEntryDoesNotCountAsAcknowledged() {
+        here.run(".xgroup-create g $ mkstream");
+        here.run("xadd 9 f here");
+        assertThat(here.read()).isEqualTo("9-0 f here");
+        there.run("xadd 5 f there");
+        here.receive(there.written);
+
+        assertThat(here.run("xdelex acked ids 1 5")).isEqualTo("2");
+        assertThat(here.read()).isEqualTo("5-0 f there");
+        assertThat(here.run("xackdel g acked ids 1 5")).isEqualTo("1");
+    }
+
+    @Test
     void anEntryThatLaterEntriesOfItsWriterHaveOvertakenIsAwaited() {
         here.run(".xgroup-create g 0 mkstream");
         here.hasAll = false;

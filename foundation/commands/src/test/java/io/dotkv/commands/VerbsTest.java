@@ -41,6 +41,8 @@ class VerbsTest {
                 .containsAll(Verbs.all().stream()
                         .filter(verb -> !verb.isInternal())
                         .map(Verb::name)
+                        // Valkey lacks these, so EntryDeletionTest has the replies of Redis 8.
+                        .filter(name -> !List.of("xdelex", "xackdel").contains(name))
                         .toList());
     }
 

@@ -8,7 +8,8 @@ package io.dotkv.kernel;
  * nodes can ignore without harm needs no feature, and neither does anything that {@link #OLDEST_FORMAT} has.
  */
 public enum Feature {
-    ;
+    /** The verbs {@code XDELEX} and {@code XACKDEL}. */
+    STREAM_DELETES(9);
 
     /** The format of this build. No feature and no data folder has a later one. */
     public static final int CURRENT_FORMAT = 9;
@@ -24,7 +25,6 @@ public enum Feature {
 
     private final int firstFormat;
 
-    @SuppressWarnings("UnusedMethod") // There is no feature until the first change after a release.
     Feature(int firstFormat) {
         this.firstFormat = firstFormat;
     }

@@ -157,6 +157,8 @@ enum WriteSamples {
             XGROUP DELCONSUMER K g ann
             XREADGROUP GROUP g V COUNT 1 STREAMS K >
             XACK K g 1-1
+            XACKDEL K g ACKED IDS 1 1-1
+            XDELEX K DELREF IDS 2 1-1 1-2
             XCLAIM K g V 0 1-1
             XAUTOCLAIM K g V 0 0
             """);

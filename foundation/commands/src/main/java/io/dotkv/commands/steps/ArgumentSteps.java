@@ -78,14 +78,17 @@ final class ArgumentSteps extends Steps {
                 new Layout(0, 1, false);
             case "hmget", "smismember", "zmscore", "geopos", "geohash" -> new Layout(0, 1, false);
             case "xack" -> new Layout(1, 1, false);
+            case "xdelex" -> new Layout(optionsBefore("ids", words).size() + 2, 1, true);
+            case "xackdel" ->
+                new Layout(optionsBefore("ids", words.subList(1, words.size())).size() + 3, 1, true);
             case "hset", "hmset" -> new Layout(0, 2, false);
             case "zadd" -> new Layout(optionsOfAdd(words), 2, false);
             case "geoadd" -> new Layout(optionsOfAdd(words), 3, false);
             case "hexpire", "hpexpire", "hexpireat", "hpexpireat", "hpersist", "hgetex", "hgetdel" ->
-                new Layout(optionsBeforeFields(words).size() + 2, 1, true);
+                new Layout(optionsBefore("fields", words).size() + 2, 1, true);
             case "httl", "hpttl", "hexpiretime", "hpexpiretime" -> new Layout(2, 1, true);
             case "hsetex" -> {
-                List<String> options = optionsBeforeFields(words);
+                List<String> options = optionsBefore("fields", words);
                 yield options.stream().anyMatch(CONDITIONS::contains) ? null : new Layout(options.size() + 2, 2, true);
             }
             default -> null;
@@ -99,15 +102,15 @@ final class ArgumentSteps extends Steps {
                 .count();
     }
 
-    private static List<String> optionsBeforeFields(List<Bytes> words) {
+    private static List<String> optionsBefore(String keyword, List<Bytes> words) {
         return words.stream()
                 .map(Argument::option)
-                .takeWhile(word -> !word.equals("fields"))
+                .takeWhile(word -> !word.equals(keyword))
                 .toList();
     }
 
     private boolean namesIds() {
-        return isVerb("xdel") || isVerb("xack");
+        return isVerb("xdel") || isVerb("xack") || isVerb("xdelex") || isVerb("xackdel");
     }
 
     private int elements() {

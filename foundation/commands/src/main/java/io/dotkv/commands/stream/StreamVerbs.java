@@ -9,6 +9,8 @@ import static io.dotkv.commands.Verb.writer;
 import io.dotkv.commands.Allowance;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.CommandException;
+import io.dotkv.commands.Executed;
+import io.dotkv.commands.KeyEvent;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.Slot;
 import io.dotkv.commands.Verb;
@@ -41,7 +43,9 @@ public final class StreamVerbs {
 
     public static final List<Verb> ALL = List.of(
             writer("xadd", -5, APPENDS, STREAM.event("xadd"), StreamVerbs::add),
-            writer("xdel", -3, TRIMS, STREAM.event("xdel"), StreamVerbs::delete),
+            writer("xdel", -3, TRIMS, STREAM.event("xdel"), EntryDeletion::xdel),
+            writer("xdelex", -5, TRIMS, StreamVerbs::deletions, EntryDeletion::xdelex),
+            writer("xackdel", -6, TRIMS, StreamVerbs::deletions, EntryDeletion::xackdel),
             writer("xsetid", -3, TRIMS, STREAM.event("xsetid"), StreamVerbs::setId),
             writer(".xtrim", -5, TRIMS, STREAM.event("xtrim"), StreamVerbs::trim),
             reader("xlen", 2, (_, slot) -> Reply.of(new SlotStream(slot).length())),
@@ -51,6 +55,12 @@ public final class StreamVerbs {
             reader(".xnews", -3, StreamVerbs::hasNews));
 
     private StreamVerbs() {}
+
+    private static List<KeyEvent> deletions(List<Bytes> words, Executed executed) {
+        return executed.reply() instanceof Reply.Items each && each.items().contains(EntryDeletion.DELETED)
+                ? STREAM.event("xdel").of(words, executed)
+                : List.of();
+    }
 
     private static Reply add(List<Bytes> words, Slot slot) {
         StreamTrim trim = new StreamTrim();
@@ -155,28 +165,6 @@ public final class StreamVerbs {
             raiseFloor(stream, stream.lastId());
         }
         return StreamReplies.array(Reply.of(before + step.removed()), Reply.of(step.hasMore()));
-    }
-
-    private static Reply delete(List<Bytes> words, Slot slot) {
-        SlotStream stream = new SlotStream(slot);
-        if (!stream.exists()) {
-            return Reply.of(0);
-        }
-        checkIds(words.size());
-        StreamId highest = stream.meta().maxDeleted();
-        long removed = 0;
-        for (StreamId id : words.stream().map(StreamIds::exact).distinct().toList()) {
-            for (Entry entry : stream.entries(id, id, false)) {
-                stream.remove(entry);
-                highest = highest.max(id);
-                removed++;
-            }
-        }
-        if (removed > 0) {
-            stream.put(new Meta(
-                    stream.meta().floor().max(highest), highest, stream.meta().addedOffset()));
-        }
-        return Reply.of(removed);
     }
 
     /** Limits the number of ids in one command, because each id costs a search. */

@@ -146,7 +146,8 @@ public final class Verbs {
     public static final Verb ZREVRANK = named("zrevrank");
 
     /** The features of the verbs that the last release lacks, by name. */
-    private static final Map<String, Feature> NEW_VERBS = Map.of();
+    private static final Map<String, Feature> NEW_VERBS =
+            Map.of("xdelex", Feature.STREAM_DELETES, "xackdel", Feature.STREAM_DELETES);
 
     private Verbs() {}
 
