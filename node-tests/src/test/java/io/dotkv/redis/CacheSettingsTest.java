@@ -31,7 +31,9 @@ final class CacheSettingsTest {
         try {
             assertThat(set("notify-keyspace-events", "Ke", "maxmemory", "2Mb", "maxmemory-policy", "volatile-ttl"))
                     .isEqualTo("OK");
-            assertThat(admin.text("INFO", "memory")).contains("maxmemory:2097152", "maxmemory_policy:volatile-ttl");
+            assertThat(admin.text("INFO", "memory"))
+                    .contains("maxmemory:2097152", "maxmemory_policy:volatile-ttl")
+                    .containsPattern("used_memory:\\d{1,5}\r");
             admin.call("SELECT", 0);
             assertThat(admin.text("CONFIG", "GET", "maxmemory-policy")).contains("noeviction");
             admin.call("SELECT", CACHE);

@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -71,9 +72,59 @@ final class ShardPortTest {
             assertThat(atAll(nodes, 4, "CLUSTER", "INFO"))
                     .allMatch(info -> info.matches("(?s).*dotkv_passed_on:[1-9].*"));
 
+            assertThatTheNodesAddUp(nodes);
+            assertThatFunctionsChangeOnceAtEachNode(nodes);
+            assertThatOldNodeRedisSeesOneShard(nodes);
+
             nodes.node(3).close();
             awaitShards(nodes, 3, 3);
             Until.isTrue(PATIENCE, "the other nodes take all slots", () -> writesBySlot(nodes));
+        }
+    }
+
+    private static void assertThatTheNodesAddUp(RedisNodes nodes) {
+        int slot = RedisSlots.of("7:key".getBytes(StandardCharsets.UTF_8));
+        assertThat(atAll(nodes, 4, "CLUSTER", "COUNTKEYSINSLOT", slot)).containsExactlyInAnyOrder("1", "0", "0", "0");
+        assertThat(atAll(nodes, 4, "CLUSTER", "GETKEYSINSLOT", slot, 9)).containsOnly("[7:key]", "[]");
+        assertThat(atAll(nodes, 4, "CLUSTER", "GETKEYSINSLOT", slot, 0)).containsOnly("[]");
+        assertThat(atAll(nodes, 4, "CLUSTER", "COUNTKEYSINSLOT", RedisSlots.COUNT))
+                .containsOnly("-ERR Invalid slot");
+        assertThat(atAll(nodes, 4, "CLUSTER", "MYSHARDID")).doesNotHaveDuplicates();
+        try (RespClient subscriber = RespClient.to(nodes.node(1).shardPort())) {
+            subscriber.call("SUBSCRIBE", "news");
+            assertThat(atAll(nodes, 4, "PUBSUB", "NUMSUB", "news"))
+                    .containsExactly("[news, 0]", "[news, 1]", "[news, 0]", "[news, 0]");
+            assertThat(atAll(nodes, 4, "PUBSUB", "CHANNELS")).containsExactly("[]", "[news]", "[]", "[]");
+        }
+        Until.isTrue(
+                PATIENCE,
+                "the estimates of INFO add up",
+                () -> atAll(nodes, 4, "INFO", "keyspace").stream()
+                                .flatMap(info -> Pattern.compile("keys=(\\d+)")
+                                        .matcher(info)
+                                        .results())
+                                .mapToInt(keys -> Integer.parseInt(keys.group(1)))
+                                .sum()
+                        == 40);
+    }
+
+    private static void assertThatFunctionsChangeOnceAtEachNode(RedisNodes nodes) {
+        String code = "#!lua name=shop\nredis.register_function('seven', function() return 7 end)";
+        assertThat(atAll(nodes, 4, "FUNCTION", "DELETE", "shop")).containsOnly("-ERR Library not found");
+        assertThat(atAll(nodes, 4, "FUNCTION", "LOAD", code)).containsOnly("shop");
+        assertThat(atAll(nodes, 4, "FUNCTION", "LOAD", code)).containsOnly("-ERR Library 'shop' already exists");
+        assertThat(atAll(nodes, 4, "FUNCTION", "DELETE", "shop")).containsOnly("OK");
+        assertThat(atAll(nodes, 4, "FUNCTION", "DELETE", "shop")).containsOnly("-ERR Library not found");
+    }
+
+    private static void assertThatOldNodeRedisSeesOneShard(RedisNodes nodes) {
+        try (RespClient client = RespClient.to(nodes.node(2).shardPort())) {
+            client.call("CLIENT", "SETINFO", "LIB-NAME", "node-redis");
+            client.call("CLIENT", "SETINFO", "LIB-VER", "1.6.1");
+
+            assertThat((List<?>) client.call("CLUSTER", "SLOTS")).hasSize(1);
+            assertThat(client.call("DBSIZE")).isEqualTo(40L);
+            assertThat(keys().map(key -> client.text("GET", key))).containsOnly("v");
         }
     }
 

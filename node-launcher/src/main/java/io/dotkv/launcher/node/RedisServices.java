@@ -41,6 +41,7 @@ import io.dotkv.redis.shard.LocalShard;
 import io.dotkv.redis.shard.ShardPorts;
 import io.dotkv.replication.api.ClientApi;
 import io.dotkv.replication.api.CommandHome;
+import io.dotkv.replication.api.Evictions;
 import io.dotkv.replication.local.LocalClientApi;
 import io.dotkv.replication.local.LocalReplication;
 import io.dotkv.server.NodeServer;
@@ -59,7 +60,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -134,7 +134,7 @@ final class RedisServices {
                 keysOf(
                         layers.storage(),
                         layers.databases(),
-                        Objects.requireNonNull(layers.replication()).evictions()::evictedKeys),
+                        Objects.requireNonNull(layers.replication()).evictions()),
                 new NodeFacts.Parts(
                         lua::memory,
                         () -> SubscriptionCounts.of(layers.bus()),
@@ -199,11 +199,12 @@ final class RedisServices {
     }
 
     private static NodeFacts.Keys keysOf(
-            @Nullable LocalStorage storage, DatabaseSurvey databases, LongSupplier evicted) {
-        return storage == null
-                ? new NodeFacts.Keys(() -> CompletableFuture.completedFuture(List.of()), () -> 0, evicted)
-                : new NodeFacts.Keys(
-                        databases::sizes, () -> storage.statistics().expiredRows(), evicted);
+            @Nullable LocalStorage storage, DatabaseSurvey databases, Evictions evictions) {
+        return new NodeFacts.Keys(
+                storage == null ? () -> CompletableFuture.completedFuture(List.of()) : databases::sizes,
+                () -> storage == null ? 0 : storage.statistics().expiredRows(),
+                evictions::evictedKeys,
+                evictions::wholeBytes);
     }
 
     /** The parameters of {@code CONFIG}, which describe this node in the terms of Redis. */

@@ -213,6 +213,16 @@ public final class Bus implements AutoCloseable {
                 .distinct();
     }
 
+    /** As {@link #count}, on this node. */
+    public long countHere(Topic topic) {
+        return local.count(topic);
+    }
+
+    /** As {@link #names}, on this node. */
+    public Stream<Bytes> namesHere(Space space) {
+        return local.topics().filter(topic -> topic.space() == space).map(Topic::name);
+    }
+
     /** How many topics of a space have listeners on this node. It costs one read of a counter. */
     public int topicsHere(Space space) {
         return local.topicsIn(space);

@@ -15,6 +15,9 @@ public record Topic(Space space, Bytes name) {
     /** Carries the commands of all Redis clients, for {@code MONITOR}. */
     public static final Topic MONITOR = new Topic(Space.MONITOR, Bytes.EMPTY);
 
+    /** Carries the changes of functions that a client in cluster mode is about to repeat at the other nodes. */
+    public static final Topic FUNCTION_CHANGES = new Topic(Space.FUNCTION_CHANGE, Bytes.EMPTY);
+
     /** A node announces the address of its Redis port to the other nodes by subscribing to this topic. */
     public static Topic redisAddress(String address) {
         return new Topic(Space.REDIS_ADDRESS, Bytes.utf8(address));

@@ -16,6 +16,9 @@ public interface Evictions {
     /** For each database with a limit or a policy, about how many bytes are in the partitions that this node serves. */
     SortedMap<Integer, Long> sizes();
 
+    /** About how many bytes such a database has in all partitions. */
+    long wholeBytes(int database);
+
     /** Sets who is told the stored form of each key that this node has evicted. The listener must not block. */
     void onEviction(Consumer<Key> listener);
 }

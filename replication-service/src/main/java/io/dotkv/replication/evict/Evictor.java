@@ -12,7 +12,9 @@ import io.dotkv.replication.coordinate.RequestPorts;
 import io.dotkv.replication.epoch.Homes;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.CacheRule;
+import io.dotkv.storage.api.CacheSize;
 import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Victims;
 import java.util.Collections;
 import java.util.List;
@@ -46,6 +48,7 @@ public final class Evictor implements Evictions {
     private final LongAdder evicted = new LongAdder();
     private volatile Consumer<Key> listener = _ -> {};
     private volatile SortedMap<Integer, Long> sizes = Collections.emptySortedMap();
+    private volatile List<CacheSize> sizesElsewhere = List.of();
     private long pauseNanos;
     private boolean isRunning;
 
@@ -82,10 +85,13 @@ public final class Evictor implements Evictions {
     }
 
     private void step(Topology topology, List<CacheRule> rules) {
+        Requests.ChooseVictims request =
+                survey.request(topology, rules, port.clock().monotonicNanos());
+        sizesElsewhere = request.others();
         var _ = topology.all()
                 .getFirst()
                 .storage()
-                .call(survey.request(topology, rules, port.clock().monotonicNanos()))
+                .call(request)
                 .thenCompose(outcome -> {
                     if (!(outcome instanceof Outcome.Done<Victims>(Victims victims))) {
                         return CompletableFuture.completedFuture(false);
@@ -136,6 +142,15 @@ public final class Evictor implements Evictions {
     @Override
     public SortedMap<Integer, Long> sizes() {
         return sizes;
+    }
+
+    @Override
+    public long wholeBytes(int database) {
+        return sizes.getOrDefault(database, 0L)
+                + sizesElsewhere.stream()
+                        .filter(size -> size.rule().database() == database)
+                        .mapToLong(CacheSize::bytes)
+                        .sum();
     }
 
     @Override

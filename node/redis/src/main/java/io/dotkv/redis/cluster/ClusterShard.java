@@ -46,6 +46,12 @@ public record ClusterShard(List<ListedNode> members, SlotSet slots) {
         return withPrimary(Collections.max(serving, byWeight), serving, own);
     }
 
+    /** One shard with all slots, whose primary is that of the first shard. */
+    public static ClusterShard merged(List<ClusterShard> shards) {
+        return new ClusterShard(
+                shards.stream().flatMap(shard -> shard.members.stream()).toList(), SlotSet.ALL);
+    }
+
     private static ClusterShard withPrimary(HostPort primary, List<HostPort> serving, HostPort own) {
         return new ClusterShard(
                 Stream.of(List.of(primary), serving, List.of(own))

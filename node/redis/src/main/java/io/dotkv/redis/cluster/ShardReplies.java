@@ -113,6 +113,16 @@ public record ShardReplies(List<ClusterShard> listed, UnaryOperator<HostPort> sh
         return isPrimary ? line + " " + shard.slots() : line;
     }
 
+    /** {@code CLUSTER MYSHARDID}. A shard has the id of its primary. */
+    public Reply ownShardId() {
+        return Reply.text(listed.stream()
+                .filter(shard -> shard.members().stream().anyMatch(ListedNode::isOwn))
+                .findFirst()
+                .orElse(listed.getFirst())
+                .primary()
+                .id());
+    }
+
     /** The address of the primary, if the answering node is listed as a replica. */
     public Optional<HostPort> ownPrimary() {
         return listed.stream()

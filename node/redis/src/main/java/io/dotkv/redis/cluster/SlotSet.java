@@ -75,6 +75,13 @@ public final class SlotSet {
         return new SlotSet(result);
     }
 
+    /** Its part of a total that is spread evenly over all slots. The parts of disjoint sets add up exactly. */
+    public long shareOf(long total) {
+        return runs().stream()
+                .mapToLong(run -> total * (run.last + 1) / RedisSlots.COUNT - total * run.first / RedisSlots.COUNT)
+                .sum();
+    }
+
     /** In ascending order. */
     public List<SlotRun> runs() {
         List<SlotRun> runs = new ArrayList<>();

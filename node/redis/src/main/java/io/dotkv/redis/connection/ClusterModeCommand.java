@@ -1,5 +1,6 @@
 package io.dotkv.redis.connection;
 
+import io.dotkv.commands.Argument;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
@@ -9,6 +10,7 @@ import io.dotkv.redis.Request;
 import io.dotkv.redis.cluster.ClusterShard;
 import io.dotkv.redis.cluster.ShardReplies;
 import io.dotkv.redis.connection.LocalSentinel.Answer;
+import io.dotkv.redis.keys.KeyspaceCommands;
 import io.dotkv.redis.port.ClientConnection;
 import io.dotkv.redis.port.RedisPort;
 import io.dotkv.redis.session.CommandSpec;
@@ -48,12 +50,32 @@ public record ClusterModeCommand(LocalSentinel sentinel, NodeFacts node, RedisPo
                         client.session().share() instanceof ShardClient shard
                                 ? shard.own()
                                 : sentinel.answer().own())));
+        all.add("MYSHARDID", 0, 0, (client, _) -> replies(client).ownShardId());
+        all.addLater(
+                "COUNTKEYSINSLOT <slot>",
+                1,
+                1,
+                (client, words) ->
+                        KeyspaceCommands.countInSlot(client.session(), slotIn(words.getFirst(), "ERR Invalid slot")));
+        all.addLater("GETKEYSINSLOT <slot> <count>", 2, 2, (client, words) -> {
+            String error = "ERR Invalid slot or number of keys";
+            int slot = slotIn(words.getFirst(), error);
+            long count = Argument.integer(words.getLast());
+            CommandException.unless(count >= 0, error);
+            return KeyspaceCommands.keysInSlot(client.session(), slot, count);
+        });
         all.add(
                 "KEYSLOT <key>",
                 1,
                 1,
                 (_, words) -> Reply.of(RedisSlots.of(words.getFirst().array())));
         return all;
+    }
+
+    private static int slotIn(Bytes word, String error) {
+        long slot = Argument.integer(word);
+        CommandException.unless(slot >= 0 && slot < RedisSlots.COUNT, error);
+        return (int) slot;
     }
 
     /**
@@ -106,7 +128,7 @@ public record ClusterModeCommand(LocalSentinel sentinel, NodeFacts node, RedisPo
         Optional<LocalShard> shard = port.shard();
         if (shard.isPresent()) {
             return shard.get()
-                    .connect(HostPort.parse(client.localAddress()).host())
+                    .connect(HostPort.parse(client.localAddress()).host(), client.profile()::miscountsPrimaries)
                     .replies();
         }
         Answer answer = sentinel.ask(List.of());

@@ -81,10 +81,17 @@ record DiskCommands(NodeFacts.Disk disk, BooleanSupplier isServing) {
         Collections.addAll(
                 lines,
                 "rdb_bgsave_in_progress:0",
+                "rdb_last_bgsave_status:ok",
+                "rdb_last_bgsave_time_sec:-1",
+                "rdb_current_bgsave_time_sec:-1",
                 "rdb_saves:0",
                 "aof_enabled:" + (disk == NodeFacts.Disk.NONE ? 0 : 1),
                 "aof_rewrite_in_progress:0",
                 "aof_rewrite_scheduled:0",
+                "aof_last_rewrite_time_sec:-1",
+                "aof_current_rewrite_time_sec:-1",
+                "aof_last_bgrewrite_status:ok",
+                "aof_last_write_status:" + (isServing.getAsBoolean() ? "ok" : "err"),
                 "aof_rewrites:0");
         return lines;
     }

@@ -8,6 +8,7 @@ import io.dotkv.kernel.NodeId;
 import io.dotkv.net.HostPort;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.cluster.ShardReplies;
+import io.dotkv.redis.cluster.SlotSet;
 import io.dotkv.redis.database.Databases;
 import io.dotkv.redis.port.ClientConnection;
 import io.dotkv.redis.port.RedisPort;
@@ -41,7 +42,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -52,6 +53,7 @@ import java.util.stream.Stream;
  */
 final class InfoCommand implements Handler.Local {
 
+    private static final int OF_HEAP = -1;
     private static final Set<String> ALL = Set.of("all", "everything");
     private static final Set<String> ON_REQUEST = Set.of("commandstats", "latencystats");
 
@@ -62,7 +64,10 @@ final class InfoCommand implements Handler.Local {
     private final TrackingTable tracking;
     private final List<ConfigParameter> parameters;
     private final KeyspaceEstimate keyspace;
-    private final AtomicLong peakBytes = new AtomicLong();
+
+    /** By the number of a cache, or under {@link #OF_HEAP}. */
+    private final Map<Integer, Long> peakBytes = new ConcurrentHashMap<>();
+
     private final long startedNanos = System.nanoTime();
     private final String runId = String.format(Locale.ROOT, "%040x", new BigInteger(160, new SecureRandom()));
 
@@ -184,6 +189,7 @@ final class InfoCommand implements Handler.Local {
         lines.addAll(List.of(
                 "connected_slaves:0",
                 "master_failover_state:no-failover",
+                "master_replid:" + runId,
                 "master_repl_offset:" + (node.isClusterFor(session) ? ShardReplies.OFFSET : 0),
                 "repl_backlog_active:0",
                 "dotkv_home:" + node.peers().home().get().map(NodeId::name).orElse("")));
@@ -239,15 +245,33 @@ final class InfoCommand implements Handler.Local {
                 "availability_zone:" + node.zone());
     }
 
-    /** That of the heap, the process and its scripts, and the limit of the selected database. */
+    /** Clients compare {@code used_memory} with {@code maxmemory}, so for a cache both are of that database. */
     private List<String> memory(Session session) {
-        long used = Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
-        long peak = peakBytes.accumulateAndGet(used, Math::max);
+        long heap = Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
+        int database = session.database();
+        boolean isCache = parameters.stream()
+                .anyMatch(each ->
+                        each.name().equals("maxmemory") && !each.value(session).equals("0"));
+        // Redis never shows 0, so monitors divide by this figure.
+        long used = isCache ? Math.max(1, node.keys().cacheBytes().applyAsLong(database)) : heap;
+        long peak = peakBytes.merge(isCache ? database : OF_HEAP, used, Math::max);
         ScriptMemory scripts = node.parts().scripts().get();
         List<String> lines = new ArrayList<>(bytes("used_memory", used));
         ProcessFigures.residentBytes().ifPresent(resident -> lines.addAll(bytes("used_memory_rss", resident)));
         lines.addAll(bytes("used_memory_peak", peak));
         lines.add(String.format(Locale.ROOT, "used_memory_peak_perc:%.2f%%", 100.0 * used / peak));
+        lines.add("used_memory_overhead:" + (isCache ? 0 : used));
+        lines.add("used_memory_dataset:" + (isCache ? used : 0));
+        lines.add("used_memory_dataset_perc:" + (isCache ? "100.00%" : "0.00%"));
+        lines.add("dotkv_heap_bytes:" + heap);
+        // The collector compacts the heap, and keys are not kept in it.
+        Collections.addAll(
+                lines,
+                "mem_fragmentation_ratio:1.00",
+                "mem_fragmentation_bytes:0",
+                "mem_allocator:jvm",
+                "active_defrag_running:0",
+                "lazyfree_pending_objects:0");
         lines.addAll(bytes("total_system_memory", systemBytes));
         lines.addAll(bytes("used_memory_lua", scripts.interpreterBytes()));
         lines.addAll(bytes("used_memory_vm_total", scripts.interpreterBytes()));
@@ -271,18 +295,21 @@ final class InfoCommand implements Handler.Local {
     private static List<String> keyspace(Session session, List<DatabaseSize> sizes) {
         int strict = session.databases().strictNumber();
         Principal user = session.context().caller();
+        SlotSet slots = session.share().covered();
         SortedMap<Integer, String> lines = new TreeMap<>();
         for (DatabaseSize size : sizes) {
             boolean isStrict = size.database() == DatabaseSize.STRICT;
             int number = isStrict ? strict : size.database();
+            long keys = slots.shareOf(size.keys());
             if (number >= 0
+                    && (keys > 0 || slots.isAll())
                     && isStrict == (number == strict)
                     && (user.has(Access.Role.OPERATE.anywhere())
                             || user.has(Access.Role.READ.on(isStrict ? 0 : number, Bytes.EMPTY)))) {
                 lines.put(
                         number,
-                        "db" + number + ":keys=" + size.keys() + ",expires=" + size.expiring() + ",avg_ttl="
-                                + size.averageTtlMillis());
+                        "db" + number + ":keys=" + keys + ",expires=" + Math.min(keys, slots.shareOf(size.expiring()))
+                                + ",avg_ttl=" + size.averageTtlMillis());
             }
         }
         return List.copyOf(lines.values());

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
+import java.util.function.IntToLongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -85,5 +86,8 @@ public record NodeFacts(
 
     /** What the storage and the eviction of this process know of keys. */
     public record Keys(
-            Supplier<CompletionStage<List<DatabaseSize>>> sizes, LongSupplier expired, LongSupplier evicted) {}
+            Supplier<CompletionStage<List<DatabaseSize>>> sizes,
+            LongSupplier expired,
+            LongSupplier evicted,
+            IntToLongFunction cacheBytes) {}
 }

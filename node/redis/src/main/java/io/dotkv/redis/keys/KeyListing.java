@@ -128,9 +128,9 @@ record KeyListing(
                 program);
     }
 
-    /** Passes all pages to the reader, one after the other. */
-    CompletionStage<Void> forEach(Function<KeyPage, CompletionStage<?>> reader) {
-        return readWhile(false, page -> reader.apply(page).thenApply(_ -> true));
+    /** Passes the pages to the reader, one after the other, until it gives false. */
+    CompletionStage<Void> forEachWhile(Function<KeyPage, CompletionStage<Boolean>> reader) {
+        return readWhile(false, reader);
     }
 
     /** The first page names its keys, so that a small database takes one round trip even if its replicas differ. */

@@ -5,6 +5,7 @@ import io.dotkv.commands.PackedItems;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.redis.Request;
+import io.dotkv.redis.cluster.SlotSet;
 import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.database.Keyspace;
 import io.dotkv.redis.database.ReplyRoom;
@@ -14,16 +15,19 @@ import io.dotkv.redis.session.CommandTable;
 import io.dotkv.redis.session.Handler;
 import io.dotkv.redis.session.KeyPositions;
 import io.dotkv.redis.session.Session;
+import io.dotkv.replication.api.KeyList.ListedKey;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The commands on all keys of a database. Each command lists the keys, so its time grows with their number and it is
  * not atomic.
  */
-final class KeyspaceCommands {
+public final class KeyspaceCommands {
 
     @FunctionalInterface
     interface Lister {
@@ -62,16 +66,41 @@ final class KeyspaceCommands {
 
     private static CompletionStage<Reply> keys(Session session, Request request, @Nullable Keyspace program) {
         Bytes pattern = request.words().get(1);
+        return names(
+                KeyListing.around(session, pattern, program),
+                each -> Glob.matches(pattern, each.key()),
+                Long.MAX_VALUE);
+    }
+
+    private static CompletionStage<Reply> names(KeyListing listing, Predicate<ListedKey> filter, long most) {
         PackedItems found = new PackedItems();
-        KeyListing listing = KeyListing.around(session, pattern, program);
-        ReplyRoom.Hold hold = session.caller().room().hold();
-        return listing.forEach(page -> {
-                    page.matching(each -> Glob.matches(pattern, each.key())).forEach(key -> found.add(Reply.of(key)));
+        ReplyRoom room = listing.session().caller().room();
+        ReplyRoom.Hold hold = room.hold();
+        return listing.forEachWhile(page -> {
+                    page.matching(filter).stream().limit(most - found.size()).forEach(key -> found.add(Reply.of(key)));
                     hold.resizeReply(found.sizeBytes());
-                    return session.caller().room().cover();
+                    return room.cover().thenApply(_ -> found.size() < most);
                 })
                 .whenComplete((_, _) -> hold.close())
                 .thenApply(_ -> Reply.array(found));
+    }
+
+    /** {@code CLUSTER GETKEYSINSLOT}. */
+    public static CompletionStage<Reply> keysInSlot(Session session, int slot, long most) {
+        return session.share().covered().has(slot)
+                ? names(inSlot(session, slot), _ -> true, most)
+                : CompletableFuture.completedFuture(Reply.array(List.of()));
+    }
+
+    /** {@code CLUSTER COUNTKEYSINSLOT}. */
+    public static CompletionStage<Reply> countInSlot(Session session, int slot) {
+        return session.share().covered().has(slot)
+                ? inSlot(session, slot).count().thenApply(keys -> Reply.of(keys.longValue()))
+                : CompletableFuture.completedFuture(Reply.of(0));
+    }
+
+    private static KeyListing inSlot(Session session, int slot) {
+        return KeyListing.all(session, session.database(), null).withSlots(SlotSet.range(slot, slot + 1));
     }
 
     private static CompletionStage<Reply> size(Session session, @Nullable Keyspace program) {

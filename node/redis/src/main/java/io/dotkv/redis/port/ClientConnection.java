@@ -111,7 +111,7 @@ public final class ClientConnection extends ChannelDuplexHandler
         flow = new FlowControl(added.channel(), memory, replies, this);
         session = port.sessions().open(this, new LoopScheduler(added.channel().eventLoop()), null);
         if (shard != null) {
-            session.share(shard.connect(HostPort.parse(localAddress()).host()));
+            session.share(shard.connect(HostPort.parse(localAddress()).host(), profile()::miscountsPrimaries));
         }
         login = new ClientLogin(port, connection, session, () -> cut(Cut.CREDENTIALS));
         lastWords = login.byConnection().orElse(null);

@@ -60,6 +60,12 @@ public final class ClientProfile {
         this.libraryVersion = libraryVersion;
     }
 
+    /** Whether the library takes each range of slots for a primary of its own, as node-redis 4 does. */
+    public boolean miscountsPrimaries() {
+        // That library tells the version of its package @redis/client.
+        return library.startsWith("node-redis") && libraryVersion.startsWith("1.");
+    }
+
     /** The letters of what the client can handle: {@code r} for redirects. */
     public String capabilities() {
         return takesRedirects ? "r" : "";

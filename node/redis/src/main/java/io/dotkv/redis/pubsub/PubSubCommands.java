@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +39,7 @@ public final class PubSubCommands {
 
     private static final Flag[] SUBSCRIBING = {Flag.WHILE_SUBSCRIBED, Flag.NO_MULTI, Flag.NO_SCRIPT};
     private static final List<String> HELP = List.of(
-            "PUBSUB <subcommand> [<arg> ...]. All count the whole cluster. Subcommands are:",
+            "PUBSUB <subcommand> [<arg> ...]. All count the whole cluster, except at a shard port. Subcommands are:",
             "CHANNELS [<pattern>]",
             "NUMPAT",
             "NUMSUB [<channel> ...]",
@@ -191,13 +192,13 @@ public final class PubSubCommands {
                         words.stream()
                                 .map(each -> flavor.toListen(session.databases(), each))
                                 .toList(),
-                        () -> counts(flavor, words));
+                        () -> counts(session, flavor, words));
             case "numpat" -> {
                 requireAtMost(0, name, words);
                 yield answered(
                         session,
                         any,
-                        () -> Reply.of(bus.names(Flavor.PATTERN.space).count()));
+                        () -> Reply.of(names(session, Flavor.PATTERN).count()));
             }
             case "help" ->
                 CompletableFuture.completedFuture(
@@ -220,16 +221,21 @@ public final class PubSubCommands {
 
     private Reply channels(Session session, Flavor flavor, List<Bytes> patterns) {
         patterns.forEach(Flavor.PATTERN::topic);
-        return Reply.array(bus.names(flavor.space)
+        return Reply.array(names(session, flavor)
                 .filter(name -> patterns.stream().allMatch(pattern -> Glob.matches(pattern, name)))
                 .filter(name -> session.context().caller().has(flavor.toListen(session.databases(), name)))
                 .map(Reply::of)
                 .toList());
     }
 
-    private Reply counts(Flavor flavor, List<Bytes> names) {
+    private Stream<Bytes> names(Session session, Flavor flavor) {
+        return session.share().countsOwnSubscribers() ? bus.namesHere(flavor.space) : bus.names(flavor.space);
+    }
+
+    private Reply counts(Session session, Flavor flavor, List<Bytes> names) {
+        ToLongFunction<Topic> count = session.share().countsOwnSubscribers() ? bus::countHere : bus::count;
         return Reply.array(names.stream()
-                .flatMap(name -> Stream.of(Reply.of(name), Reply.of(bus.count(flavor.topic(name)))))
+                .flatMap(name -> Stream.of(Reply.of(name), Reply.of(count.applyAsLong(flavor.topic(name)))))
                 .toList());
     }
 }

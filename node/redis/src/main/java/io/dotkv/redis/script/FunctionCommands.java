@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 
 /** {@code FCALL}, {@code FCALL_RO} and {@code FUNCTION}. */
 final class FunctionCommands {
@@ -84,10 +85,10 @@ final class FunctionCommands {
         checkArity(action, rest.size());
         Access.Role role = CHANGES.contains(action) ? Access.Role.ADMIN : ScriptRunner.roleOf(session);
         return ScriptRunner.require(session, role).thenCompose(_ -> switch (action) {
-            case "load" -> load(session, rest);
-            case "delete" -> delete(session, nameIn(rest.getFirst()));
+            case "load" -> load(session, request, rest);
+            case "delete" -> delete(session, request, nameIn(rest.getFirst()));
             case "flush" -> flush(session, rest);
-            case "restore" -> restore(session, rest);
+            case "restore" -> restore(session, request, rest);
             case "list" -> store.read(session).thenApply(copy -> FunctionReplies.list(copy.catalog(), rest));
             case "dump" -> store.read(session).thenApply(copy -> FunctionReplies.dump(copy.catalog()));
             case "stats" ->
@@ -120,7 +121,7 @@ final class FunctionCommands {
                 .orElse(Reply.NIL);
     }
 
-    private CompletionStage<Reply> load(Session session, List<Bytes> words) {
+    private CompletionStage<Reply> load(Session session, Request request, List<Bytes> words) {
         for (Bytes option : words.subList(0, words.size() - 1)) {
             CommandException.unless(
                     Argument.option(option).equals("replace"), "ERR Unknown option given: " + Argument.shown(option));
@@ -129,7 +130,7 @@ final class FunctionCommands {
         return LibraryCompiler.compile(runner, session, List.of(words.getLast()))
                 .thenCompose(added -> {
                     String name = added.libraries().getFirst().name();
-                    return store.change(session, before -> {
+                    return change(session, request, before -> {
                                 CommandException.unless(
                                         replaces || !before.has(name), "ERR Library '" + name + "' already exists");
                                 return before.with(added);
@@ -138,21 +139,27 @@ final class FunctionCommands {
                 });
     }
 
-    private CompletionStage<Reply> delete(Session session, String name) {
-        return store.change(session, before -> {
+    private CompletionStage<Reply> delete(Session session, Request request, String name) {
+        return change(session, request, before -> {
             CommandException.unless(before.has(name), "ERR Library not found");
             return before.without(name);
         });
+    }
+
+    /** A refusal comes a lease after the change that has caused it, so the news of that change have arrived. */
+    private CompletionStage<Reply> change(Session session, Request request, UnaryOperator<FunctionCatalog> edit) {
+        return store.change(session, edit, () -> session.share().changedFunctions(request))
+                .thenApply(reply -> session.share().takeRepeat(request) ? Reply.OK : reply);
     }
 
     private CompletionStage<Reply> flush(Session session, List<Bytes> options) {
         CommandException.unless(
                 onlyOption("flush", options).orElse("sync").matches("a?sync"),
                 "ERR FUNCTION FLUSH only supports SYNC|ASYNC option");
-        return store.change(session, _ -> FunctionCatalog.EMPTY);
+        return store.change(session, _ -> FunctionCatalog.EMPTY, () -> {});
     }
 
-    private CompletionStage<Reply> restore(Session session, List<Bytes> words) {
+    private CompletionStage<Reply> restore(Session session, Request request, List<Bytes> words) {
         String policy = onlyOption("restore", words.subList(1, words.size())).orElse("append");
         CommandException.unless(
                 policy.matches("append|replace|flush"),
@@ -160,7 +167,7 @@ final class FunctionCommands {
         PayloadBudget budget = new PayloadBudget(session, words.getFirst().length());
         return CompletableFuture.completedFuture(words.getFirst())
                 .thenCompose(payload -> LibraryCompiler.compile(runner, session, sourcesIn(payload, budget)))
-                .thenCompose(added -> store.change(session, before -> restored(before, added, policy)))
+                .thenCompose(added -> change(session, request, before -> restored(before, added, policy)))
                 .whenComplete((_, _) -> budget.release());
     }
 

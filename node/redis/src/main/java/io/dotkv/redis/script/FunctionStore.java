@@ -156,12 +156,16 @@ final class FunctionStore {
         return callees;
     }
 
-    /** @param edit may refuse with a {@link CommandException}, and runs again after a concurrent change */
-    CompletionStage<Reply> change(Session session, UnaryOperator<FunctionCatalog> edit) {
-        return change(session, edit, session.databases().deadlineNanos());
+    /**
+     * @param edit may refuse with a {@link CommandException}, and runs again after a concurrent change
+     * @param onCommit runs if the catalog has changed, a lease before the reply
+     */
+    CompletionStage<Reply> change(Session session, UnaryOperator<FunctionCatalog> edit, Runnable onCommit) {
+        return change(session, edit, onCommit, session.databases().deadlineNanos());
     }
 
-    private CompletionStage<Reply> change(Session session, UnaryOperator<FunctionCatalog> edit, long deadlineNanos) {
+    private CompletionStage<Reply> change(
+            Session session, UnaryOperator<FunctionCatalog> edit, Runnable onCommit, long deadlineNanos) {
         return read(session, false, deadlineNanos).thenApply(Errors::orThrow).thenCompose(before -> {
             FunctionCatalog after;
             try {
@@ -174,13 +178,14 @@ final class FunctionStore {
                     ? afterLease(session, before.seenNanos(), Reply.OK)
                     : session.execute(new StrictOperation.WriteFunctions(after, before.version(), deadlineNanos))
                             .thenCompose(written -> Errors.orThrow(written)
-                                    ? committed(session)
-                                    : change(session, edit, deadlineNanos));
+                                    ? committed(session, onCommit)
+                                    : change(session, edit, onCommit, deadlineNanos));
         });
     }
 
     /** Renews the copy during the wait, so that this node has the change even if it is cut off next. */
-    private CompletionStage<Reply> committed(Session session) {
+    private CompletionStage<Reply> committed(Session session, Runnable onCommit) {
+        onCommit.run();
         long nowNanos = session.nowNanos();
         return read(session, false, nowNanos + PATIENCE_NANOS)
                 .thenCompose(_ -> afterLease(session, nowNanos, Reply.OK));

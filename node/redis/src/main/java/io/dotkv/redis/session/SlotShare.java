@@ -21,6 +21,19 @@ public interface SlotShare {
         return SlotSet.ALL;
     }
 
+    /** Whether {@code PUBSUB} counts only the clients of this node, because its client adds the nodes up. */
+    default boolean countsOwnSubscribers() {
+        return false;
+    }
+
+    /** Is called when a request has changed the functions, which its client may go on to send to the other nodes. */
+    default void changedFunctions(Request request) {}
+
+    /** Whether a refused change of functions is such a request, which has taken effect at another node. True once. */
+    default boolean takeRepeat(Request request) {
+        return false;
+    }
+
     /** Gives the error that sends a valid request to another node. After null, the request is run or queued here. */
     default Reply.@Nullable Failed admit(Session session, CommandSpec command, Request request) {
         return null;

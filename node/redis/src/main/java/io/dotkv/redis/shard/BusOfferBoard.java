@@ -2,10 +2,12 @@ package io.dotkv.redis.shard;
 
 import io.dotkv.bus.Bus;
 import io.dotkv.bus.Topic;
+import io.dotkv.kernel.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Exchanges offers as subscriptions of the bus, so an offer ends with the streams of its node. */
@@ -31,6 +33,16 @@ final class BusOfferBoard implements OfferBoard {
         if (old != null) {
             old.close();
         }
+    }
+
+    @Override
+    public void tellChange(Bytes digest) {
+        var _ = bus.publishAccepted(Topic.FUNCTION_CHANGES, digest);
+    }
+
+    @Override
+    public void onChange(Consumer<Bytes> listener) {
+        var _ = bus.subscribe(Topic.FUNCTION_CHANGES, (_, digest) -> listener.accept(digest));
     }
 
     @Override

@@ -1,12 +1,15 @@
 package io.dotkv.redis.shard;
 
 import io.dotkv.bus.Bus;
+import io.dotkv.kernel.Bytes;
 import io.dotkv.net.HostPort;
+import io.dotkv.redis.Request;
 import io.dotkv.redis.cluster.SlotSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 
 /** This node as a shard. Several times a second it makes its {@link SlotMap} anew, and tells its offer. Any thread. */
 public final class LocalShard {
@@ -27,6 +30,7 @@ public final class LocalShard {
 
     private final ShardPorts ports;
     private final OfferBoard board;
+    private final ExpectedRepeats repeats;
     private final RecentSlots recentHomes = new RecentSlots();
     private final RecentSlots recentlyCovered = new RecentSlots();
     private final LongAdder passedOn = new LongAdder();
@@ -53,6 +57,7 @@ public final class LocalShard {
     LocalShard(ShardPorts ports, OfferBoard board) {
         this.ports = ports;
         this.board = board;
+        this.repeats = new ExpectedRepeats(ports.clock());
         this.anyScanNanos = ports.clock().monotonicNanos() - SCAN_PAUSE_NANOS;
         this.ownScanNanos = anyScanNanos;
         this.view =
@@ -68,6 +73,7 @@ public final class LocalShard {
         own = advertised.orElse(listening);
         isAdvertised = advertised.isPresent();
         isOpen = true;
+        board.onChange(repeats::expect);
         lookAgainAndAgain();
     }
 
@@ -77,9 +83,22 @@ public final class LocalShard {
         board.announce(null);
     }
 
-    /** @param reachedHost the address of this machine at which the connection has arrived */
-    public ShardClient connect(String reachedHost) {
-        return new ShardClient(this, reachedHost);
+    /**
+     * @param reachedHost the address of this machine at which the connection has arrived
+     * @param needsOneShard whether its library cannot cope with several ranges of slots at one primary
+     */
+    public ShardClient connect(String reachedHost, BooleanSupplier needsOneShard) {
+        return new ShardClient(this, reachedHost, needsOneShard);
+    }
+
+    void changedFunctions(Request request) {
+        Bytes digest = ExpectedRepeats.digestOf(request);
+        board.tellChange(digest);
+        var _ = repeats.take(digest);
+    }
+
+    boolean takeRepeat(Request request) {
+        return repeats.take(ExpectedRepeats.digestOf(request));
     }
 
     /** Takes note at once that the node has begun or ceased to serve. */

@@ -5,6 +5,7 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.RedisSlots;
 import io.dotkv.net.HostPort;
 import io.dotkv.redis.Request;
+import io.dotkv.redis.cluster.ClusterShard;
 import io.dotkv.redis.cluster.ShardReplies;
 import io.dotkv.redis.cluster.SlotSet;
 import io.dotkv.redis.session.CommandSpec;
@@ -13,6 +14,7 @@ import io.dotkv.redis.session.SlotShare;
 import io.dotkv.redis.transaction.TransactionCommands;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** One connection of the shard port: which of its commands are redirected, and which nodes it is told. */
@@ -20,21 +22,38 @@ public final class ShardClient implements SlotShare {
 
     private final LocalShard node;
     private final String reachedHost;
+    private final BooleanSupplier needsOneShard;
 
-    ShardClient(LocalShard node, String reachedHost) {
+    ShardClient(LocalShard node, String reachedHost, BooleanSupplier needsOneShard) {
+        this.needsOneShard = needsOneShard;
         this.node = node;
         this.reachedHost = reachedHost;
     }
 
     @Override
     public SlotSet covered() {
-        return node.view().map().covered();
+        return needsOneShard.getAsBoolean() ? SlotSet.ALL : node.view().map().covered();
     }
 
     @Override
     public SlotSet scan() {
         node.noteScan();
-        return node.view().scanned();
+        return needsOneShard.getAsBoolean() ? SlotSet.ALL : node.view().scanned();
+    }
+
+    @Override
+    public boolean countsOwnSubscribers() {
+        return true;
+    }
+
+    @Override
+    public void changedFunctions(Request request) {
+        node.changedFunctions(request);
+    }
+
+    @Override
+    public boolean takeRepeat(Request request) {
+        return node.takeRepeat(request);
     }
 
     @Override
@@ -48,7 +67,9 @@ public final class ShardClient implements SlotShare {
             return null;
         }
         int slot = RedisSlots.of(keys.getFirst().array());
-        ShardOffer home = view.kept().has(slot) ? null : view.map().otherHomeOf(slot);
+        ShardOffer home = view.kept().has(slot) || needsOneShard.getAsBoolean()
+                ? null
+                : view.map().otherHomeOf(slot);
         boolean isReplicaRead = session.readsAtReplicas()
                 && command.has(CommandSpec.Flag.READONLY)
                 && view.map().covered().has(slot);
@@ -83,7 +104,8 @@ public final class ShardClient implements SlotShare {
     private ShardReplies replies(SlotMap map) {
         boolean isAsReached = map.isOneMachine() && !node.isAdvertised();
         return new ShardReplies(
-                map.shards(), address -> isAsReached ? new HostPort(reachedHost, address.port()) : address);
+                needsOneShard.getAsBoolean() ? List.of(ClusterShard.merged(map.shards())) : map.shards(),
+                address -> isAsReached ? new HostPort(reachedHost, address.port()) : address);
     }
 
     /** The address that this node offers. */

@@ -73,7 +73,7 @@ class FunctionStoreTest {
     private CompletionStage<Reply> load(String name, int bytes) {
         Library library =
                 new Library(name, Bytes.wrap(new byte[bytes]), List.of(new Declaration(name, Bytes.EMPTY, List.of())));
-        return here.change(session, before -> before.with(new FunctionCatalog(List.of(library))));
+        return here.change(session, before -> before.with(new FunctionCatalog(List.of(library))), () -> {});
     }
 
     @Test

@@ -94,7 +94,7 @@ final class SimulatedShards implements AutoCloseable {
     }
 
     ShardClient share(int node) {
-        return shards[node].connect("db");
+        return shards[node].connect("db", () -> false);
     }
 
     SessionClient client(int node) {
