@@ -2,7 +2,10 @@ package io.dotkv.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.kernel.testkit.Until;
 import io.dotkv.launcher.RespClient;
+import io.dotkv.launcher.Run;
+import java.io.UncheckedIOException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,6 +42,50 @@ class StrictNumberTest {
             assertThat(client.text("CONFIG", "SET", "maxmemory-policy", "noeviction"))
                     .endsWith("change that option");
             assertThat(client.text("CONFIG", "SET", "maxmemory", "3mb")).isEqualTo("OK");
+        }
+    }
+
+    @Test
+    void oneCommandMakesDatabaseOneOrdinaryAndHidesNoKeyUnasked() {
+        try (RedisNodes nodes = RedisNodes.start(2)) {
+            String endpoint = "--endpoint=127.0.0.1:" + nodes.node(0).port();
+            String remedy = "dotkv cluster database 1 --ordinary";
+            assertThat(in(nodes, 1, "SET", "lock", "mine")).isEqualTo("OK");
+            assertThat(in(nodes, 1, "MSETNX", "a", 1, "b", 2)).contains(remedy);
+            assertThat(in(nodes, 1, "SET", "large", "x".repeat(2_000_000))).contains(remedy);
+            assertThat(in(nodes, 1, "RPUSH", "large", "x".repeat(900_000), "y".repeat(900_000), "z".repeat(900_000)))
+                    .contains(remedy);
+            in(nodes, 14, "RPUSH", "queue", "job");
+
+            assertThat(Run.of("cluster", "database", "1", "--ordinary", endpoint)
+                            .err())
+                    .contains("has keys");
+            assertThat(Run.of("cluster", "database", "14", "--strict", endpoint).err())
+                    .contains("has keys");
+            assertThat(in(nodes, 1, "GET", "lock")).isEqualTo("mine");
+
+            assertThat(Run.of("cluster", "database", "15", "--strict", endpoint).err())
+                    .isEmpty();
+            Until.isTrue(
+                    "the other node follows", () -> in(nodes, 15, "GET", "lock").equals("mine"));
+            assertThat(in(nodes, 1, "MSETNX", "a", 1, "b", 2)).isEqualTo("1");
+
+            assertThat(Run.of("cluster", "database", "15", "--ordinary", "--hide-keys", endpoint)
+                            .err())
+                    .isEmpty();
+            Until.isTrue(
+                    "the key is hidden", () -> in(nodes, 15, "EXISTS", "lock").equals("0"));
+        }
+    }
+
+    private static String in(RedisNodes nodes, int database, Object... words) {
+        try (RespClient client = nodes.client(1)) {
+            client.call("SELECT", database);
+            try {
+                return client.text(words);
+            } catch (UncheckedIOException closedByTheMove) {
+                return "";
+            }
         }
     }
 }

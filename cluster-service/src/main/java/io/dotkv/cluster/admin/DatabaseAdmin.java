@@ -9,6 +9,8 @@ import io.dotkv.cluster.api.state.DatabaseChange;
 import io.dotkv.cluster.api.state.DatabaseRegion;
 import io.dotkv.cluster.api.state.RegisteredMember;
 import io.dotkv.cluster.api.state.RuleChange;
+import io.dotkv.cluster.api.state.SettingsChange;
+import io.dotkv.cluster.api.state.SettingsRecord;
 import io.dotkv.cluster.api.state.StateChange;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionRule;
@@ -49,6 +51,27 @@ public record DatabaseAdmin(Cluster cluster) {
             boolean isNeedless = change.isNeedless(before.state());
             requireAll(view, isNeedless, "rule");
             return begin(before, change, isNeedless);
+        });
+    }
+
+    /**
+     * Makes a database the strict one, or an ordinary one. No key is copied or deleted.
+     *
+     * @return a revision of the settings that has the change
+     */
+    public CompletionStage<Long> setStrict(int database, boolean isStrict) {
+        return cluster.view().thenCompose(view -> {
+            Agreement agreed = ClusterAdmin.agreementOf(view);
+            SettingsRecord before = agreed.state().settings();
+            SettingsRecord after = before.then(before.value().afterChoice(database, isStrict));
+            if (isStrict && !before.value().region(database).equals(DatabaseRegion.NONE)) {
+                throw ClusterAdmin.refused(
+                        StateChange.Refusal.UNFIT,
+                        "database " + database + " has a region, which the strict one cannot have");
+            } else if (!view.tooOld().isEmpty()) {
+                throw ClusterAdmin.refused(StateChange.Refusal.UNFIT, ClusterMessages.tooOld(view.tooOld()));
+            }
+            return begin(agreed, new SettingsChange(after), after.equals(before));
         });
     }
 

@@ -1,5 +1,6 @@
 package io.dotkv.cluster.grpc;
 
+import com.google.common.primitives.Booleans;
 import io.dotkv.cluster.admin.ClusterAdmin;
 import io.dotkv.cluster.admin.DatabaseAdmin;
 import io.dotkv.cluster.api.Cluster;
@@ -205,11 +206,16 @@ public final class ClusterGrpcService extends ClusterServiceImplBase {
         calls.unary(
                 out,
                 () -> {
-                    if (!request.hasDatabase() || request.hasRegion() == request.hasPartitionBy()) {
+                    if (!request.hasDatabase()
+                            || Booleans.countTrue(request.hasRegion(), request.hasPartitionBy(), request.hasStrict())
+                                    != 1) {
                         throw new IllegalArgumentException(
-                                "set database, and either region or partition_by; an empty region means none");
+                                "set database, and one of region, partition_by and strict; an empty region means none");
                     }
                     DatabaseAdmin databases = new DatabaseAdmin(cluster);
+                    if (request.hasStrict()) {
+                        return databases.setStrict(request.getDatabase(), request.getStrict());
+                    }
                     return request.hasRegion()
                             ? databases.setRegion(request.getDatabase(), request.getRegion())
                             : databases.setRule(request.getDatabase(), PartitionRule.named(request.getPartitionBy()));

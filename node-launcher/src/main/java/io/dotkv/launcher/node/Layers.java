@@ -49,6 +49,7 @@ import io.dotkv.telemetry.activity.HealthSurvey;
 import io.dotkv.telemetry.activity.HomeSurvey;
 import io.dotkv.telemetry.activity.OwnActivity;
 import io.dotkv.telemetry.activity.SpanTally;
+import io.dotkv.telemetry.activity.StrictWrites;
 import io.dotkv.telemetry.activity.Surveys;
 import io.dotkv.telemetry.live.ReplicationLimits;
 import io.dotkv.telemetry.metrics.Canary;
@@ -190,6 +191,10 @@ final class Layers {
 
     DatabaseSurvey databases() {
         return databases;
+    }
+
+    StrictWrites strictWrites() {
+        return diagnostics.requests().strictWrites();
     }
 
     SpanTally spans() {

@@ -100,6 +100,7 @@ final class RedisServices {
         Databases.Listeners listeners = new Databases.Listeners(events.listener(commands), lines);
         Databases databases = new Databases(api, ports.clock(), ports.random(), ofDatabases, listeners);
         databases.home(Objects.requireNonNull(layers.replication()).home());
+        databases.onUnchosenStrictWrite(layers.strictWrites()::wrote);
         databases.onProgram(layers.spans()::ran);
         LocalReplication layer = Objects.requireNonNull(layers.replication());
         // The node ends and undoes pops in no user's name, so it needs a client API that checks no roles.

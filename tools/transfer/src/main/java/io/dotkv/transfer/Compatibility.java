@@ -30,9 +30,9 @@ public final class Compatibility {
                     && db.withTimeout(Duration.ofSeconds(2))
                             .collections(Codec.binary(), Codec.binary())
                             .isHidden(key)) {
-                console.say(
-                        "database " + database
-                                + " is the strict one of this cluster, so Redis clients do not see the keys that were written to it. They appear once the nodes have another --redis-strict-database.");
+                console.say("database " + database
+                        + " is the strict one of this cluster, so Redis clients do not see the keys that were written to it. They appear after \"dotkv cluster database "
+                        + database + " --ordinary\".");
             }
         } catch (DotKvException _) {
             console.say("it is not known whether database " + database

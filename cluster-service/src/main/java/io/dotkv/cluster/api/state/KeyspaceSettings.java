@@ -17,7 +17,8 @@ import java.util.function.IntPredicate;
  * @param strictDatabase the number under which Redis clients find the strict keys, or {@link #NO_STRICT_DATABASE}. The
  *     available keys of that number are hidden meanwhile
  * @param caches the limit of each database, by its number
- * @param strictOptions by node number, the strict database that a member's option named at its last start
+ * @param strictOptions by node number, the strict database that a member's option named at its last start.
+ *     Under 0, which is the number of no member, it has the one that an operator has chosen by a command
  * @param regions by the number of the database, those that are not {@link DatabaseRegion#NONE}
  */
 public record KeyspaceSettings(
@@ -26,6 +27,8 @@ public record KeyspaceSettings(
         SortedMap<Integer, Integer> strictOptions,
         SortedMap<Integer, DatabaseRegion> regions) {
     public static final int NO_STRICT_DATABASE = -1;
+
+    private static final int OPERATOR = 0;
 
     /** Those of a cluster in which nobody has set any. */
     public static final KeyspaceSettings DEFAULT = new KeyspaceSettings(
@@ -50,7 +53,7 @@ public record KeyspaceSettings(
         if (!mayBeStrict(strictDatabase) || !strictOptions.values().stream().allMatch(KeyspaceSettings::mayBeStrict)) {
             throw new IllegalArgumentException("the strict database is one of 1 to 15, or none");
         }
-        if (caches.size() != DatabaseKeys.COUNT || strictOptions.size() > ClusterState.MAX_MEMBERS) {
+        if (caches.size() != DatabaseKeys.COUNT || strictOptions.size() > ClusterState.MAX_MEMBERS + 1) {
             throw new IllegalArgumentException("each database has one limit, and each member at most one option");
         }
     }
@@ -99,20 +102,45 @@ public record KeyspaceSettings(
                 .toList();
     }
 
+    /** Whether an option or a command has said which database is the strict one. */
+    public boolean isStrictChosen() {
+        return strictDatabase != DEFAULT.strictDatabase || !strictOptions.isEmpty();
+    }
+
+    /** The settings after an operator has made a database the strict one, or an ordinary one. */
+    public KeyspaceSettings afterChoice(int database, boolean isStrict) {
+        checkNumber(database);
+        if (!isStrict && database != strictDatabase) {
+            return this;
+        }
+        int chosen = isStrict ? database : NO_STRICT_DATABASE;
+        SortedMap<Integer, Integer> options = new TreeMap<>(strictOptions);
+        options.put(OPERATOR, chosen);
+        return new KeyspaceSettings(chosen, caches, options, regions);
+    }
+
+    /** What to do about the limits of the strict database, as a sentence for errors and logs. */
+    public static String adviceFor(int strictDatabase) {
+        return "For ordinary data, run \"dotkv cluster database " + strictDatabase + " --ordinary\".";
+    }
+
     /**
      * The settings after a member has started. An option that has changed since the member's last start moves the
-     * strict database. A member's first option moves it only if no other member's option names the present number. So
-     * neither a restart nor a new node with an outdated option undoes a move.
+     * strict database. A member's first option moves it only if neither another member's option nor an operator names
+     * the present number. So neither a restart nor a new node with an outdated option undoes a move.
      *
      * @param isMember by node number. The options of other nodes no longer count
      */
     public KeyspaceSettings afterStart(int member, OptionalInt option, IntPredicate isMember) {
         SortedMap<Integer, Integer> options = new TreeMap<>(strictOptions);
         Integer before = options.remove(member);
-        options.keySet().removeIf(number -> !isMember.test(number));
+        options.keySet().removeIf(number -> number != OPERATOR && !isMember.test(number));
         boolean moves = option.isPresent()
                 && (before == null ? !options.containsValue(strictDatabase) : before != option.getAsInt());
         option.ifPresent(number -> options.put(member, number));
+        if (moves) {
+            options.remove(OPERATOR);
+        }
         return new KeyspaceSettings(moves ? option.getAsInt() : strictDatabase, caches, options, regions);
     }
 }

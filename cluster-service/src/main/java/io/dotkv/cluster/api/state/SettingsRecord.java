@@ -16,7 +16,7 @@ public record SettingsRecord(long revision, KeyspaceSettings value) {
     }
 
     /** The next revision, or this one if the settings are the same. */
-    SettingsRecord then(KeyspaceSettings next) {
+    public SettingsRecord then(KeyspaceSettings next) {
         return next.equals(value) ? this : new SettingsRecord(revision + 1, next);
     }
 }

@@ -47,4 +47,19 @@ class KeyspaceSettingsTest {
         assertThat(new SettingsChange(new SettingsRecord(1, settings)).apply(state))
                 .isInstanceOf(StateChange.Outcome.Refused.class);
     }
+
+    @Test
+    void onlyAChangedOptionUndoesTheChoiceOfAnOperator() {
+        KeyspaceSettings chosen = KeyspaceSettings.DEFAULT
+                .afterStart(1, OptionalInt.of(1), number -> number > 0)
+                .afterChoice(1, false);
+
+        assertThat(chosen.afterStart(1, OptionalInt.of(1), number -> number > 0))
+                .isEqualTo(chosen);
+        assertThat(chosen.afterStart(2, OptionalInt.of(1), number -> number > 0).strictDatabase())
+                .isEqualTo(KeyspaceSettings.NO_STRICT_DATABASE);
+        assertThat(chosen.afterStart(1, OptionalInt.of(9), number -> number > 0).strictDatabase())
+                .isEqualTo(9);
+        assertThat(chosen.afterChoice(5, false)).isEqualTo(chosen);
+    }
 }

@@ -3,6 +3,7 @@ package io.dotkv.redis.connection;
 import static io.dotkv.redis.session.ConfigParameter.refusal;
 
 import io.dotkv.cluster.api.state.EvictionPolicy;
+import io.dotkv.cluster.api.state.KeyspaceSettings;
 import io.dotkv.cluster.api.state.KeyspaceSettings.CacheLimit;
 import io.dotkv.proto.security.v1.Change;
 import io.dotkv.redis.database.DeclaredCaches;
@@ -96,7 +97,7 @@ public record CacheParameters(SettingsRegister register) {
                         } else if (database == settings.strictDatabase()) {
                             throw refusal(
                                     name,
-                                    "the strict database is never a cache; select another one, or move it with --redis-strict-database");
+                                    "the strict database is never a cache. " + KeyspaceSettings.adviceFor(database));
                         }
                         if (after.policy() != before.policy()) {
                             requireNoOtherOption(database, after.policy());

@@ -25,6 +25,7 @@ import java.util.SequencedSet;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +47,8 @@ public final class Databases {
     private final Listeners listeners;
     private volatile @Nullable CommandHome home;
     private volatile BiConsumer<Integer, Iterable<Bytes>> programs = (_, _) -> {};
+
+    private volatile IntConsumer unchosenWrites = _ -> {};
 
     /** The receivers of keyspace notifications and of wake-ups for blocked clients. */
     public record Listeners(ChangeListener changes, Arrivals arrivals) {
@@ -176,6 +179,17 @@ public final class Databases {
     void ran(int database, Scope scope, List<Key> used) {
         if (scope.writes() && !scope.isSeparable() && scope.form() != Scope.Form.TWO_DATABASES) {
             programs.accept(database, Iterables.concat(scope.keys(), Lists.transform(used, Key::bytes)));
+        }
+    }
+
+    /** Sets who is told of each write to a database that is the strict one only by default. */
+    public void onUnchosenStrictWrite(IntConsumer listener) {
+        unchosenWrites = listener;
+    }
+
+    void writesStrictly(int database) {
+        if (!settings.agreed().current().isStrictChosen()) {
+            unchosenWrites.accept(database);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.dotkv.redis.database;
 
 import com.google.common.base.Throwables;
+import io.dotkv.cluster.api.state.KeyspaceSettings;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.KeyRequest;
@@ -14,10 +15,6 @@ import org.slf4j.LoggerFactory;
 /** The error replies for failures of the client API. */
 public final class Errors {
 
-    public static final Reply CROSSSLOT = new Reply.Failed(
-            "CROSSSLOT Keys in request don't hash to the same slot. This is the strict database: select another one, or move it with "
-                    + "the option --redis-strict-database of the nodes");
-
     /** The beginning of the reply of a killed script or function. */
     public static final String KILLED = "ERR Script killed by user with ";
 
@@ -30,6 +27,15 @@ public final class Errors {
     private static final Logger LOG = LoggerFactory.getLogger(Errors.class);
 
     private Errors() {}
+
+    public static Reply crossSlot(int strictDatabase) {
+        return new Reply.Failed("CROSSSLOT Keys in request don't hash to the same slot." + inStrict(strictDatabase));
+    }
+
+    /** The end of an error that only the strict database gives. */
+    public static String inStrict(int strictDatabase) {
+        return " Database " + strictDatabase + " is the strict one. " + KeyspaceSettings.adviceFor(strictDatabase);
+    }
 
     public static Reply.Failed of(Result.Failed<?> failed) {
         Failure failure = failed.failure();

@@ -158,13 +158,13 @@ public final class SettingsRegister implements AgreedSettings {
 
     /**
      * The settings after this node's option for the strict database is applied. A node that is still joining has no
-     * node number, so 0 stands in for it. Such a node never proposes the result to the register.
+     * node number, so -1 stands in for it. Such a node never proposes the result to the register.
      */
     private KeyspaceSettings withOption(KeyspaceSettings before) {
         ClusterView known = Objects.requireNonNull(view);
         Agreement agreed = known.agreement().orElseThrow();
         return before.afterStart(
-                agreed.numberOf(known.self()).orElse(0), option, agreed.state().numbers()::get);
+                agreed.numberOf(known.self()).orElse(-1), option, agreed.state().numbers()::get);
     }
 
     @Override

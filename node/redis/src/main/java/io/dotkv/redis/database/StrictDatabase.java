@@ -66,7 +66,7 @@ final class StrictDatabase implements Database {
                                     (some, origin) ->
                                             caller.room().cover().thenCompose(_ -> send(caller, some, origin)))
                             .carryOut(program)
-                    : CompletableFuture.completedFuture(Errors.CROSSSLOT);
+                    : CompletableFuture.completedFuture(Errors.crossSlot(number));
         }
         return transact(caller, scope, false, run -> caller.guard(() -> program.run(run)))
                 .thenApply(result -> switch (result) {
@@ -105,6 +105,9 @@ final class StrictDatabase implements Database {
 
     private <T> CompletionStage<Result<T>> transact(
             Requester caller, Scope scope, boolean isBlind, Function<StrictRun, CompletionStage<T>> body) {
+        if (scope.writes()) {
+            databases.writesStrictly(number);
+        }
         Attempts<T> attempts = new Attempts<>(caller, body);
         if (isBlind) {
             attempts.run.overwrite(scope.keys());
@@ -159,6 +162,9 @@ final class StrictDatabase implements Database {
             result = ended.map(_ -> value);
             if (result instanceof Result.Done<T>) {
                 run.committed();
+            } else if (result instanceof Result.NotApplied<T>(Failure failure) && StrictRun.isOfLimit(failure)) {
+                result = new Result.NotApplied<>(
+                        new Failure(failure.reason(), failure.message() + Errors.inStrict(number)));
             }
             return false;
         }

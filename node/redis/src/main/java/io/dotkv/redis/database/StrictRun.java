@@ -4,6 +4,7 @@ import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.Slot;
 import io.dotkv.commands.verbs.MemoryValue;
 import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
@@ -76,6 +77,11 @@ final class StrictRun implements Keyspace {
         this.caller = caller;
     }
 
+    /** Whether an available database would not have had this failure. */
+    static boolean isOfLimit(Failure failure) {
+        return failure.reason() == Failure.Reason.CHANGE_IMPOSSIBLE || failure.equals(TOO_SLOW);
+    }
+
     Result.@Nullable Failed<?> failure() {
         return failure;
     }
@@ -139,7 +145,7 @@ final class StrictRun implements Keyspace {
                         .distinct()
                         .count()
                 > 1) {
-            return CompletableFuture.completedFuture(Collections.nCopies(commands.size(), Errors.CROSSSLOT));
+            return CompletableFuture.completedFuture(Collections.nCopies(commands.size(), Errors.crossSlot(database)));
         }
         return caller.room()
                 .cover()
@@ -223,7 +229,10 @@ final class StrictRun implements Keyspace {
         if (computedNanos > MAX_NANOS) {
             failure = new Result.NotApplied<>(TOO_SLOW);
         }
-        if (executed.effect() != Executed.Effect.NONE) {
+        if (executed.reply() instanceof Reply.Failed error
+                && error.text().endsWith(Slot.remedyBeyond(databases.settings().maxValueBytes()))) {
+            return new Executed(new Reply.Failed(error.text() + "." + Errors.inStrict(database)), executed.effect(), 0);
+        } else if (executed.effect() != Executed.Effect.NONE) {
             String name = origin;
             effects.add(() -> databases.executed(caller, database, command, executed, name));
             hold(command.sizeBytes()

@@ -59,7 +59,7 @@ public final class KeyspaceCommands {
      * listing concerns all keys.
      */
     static CompletionStage<Void> beforeListing(Keyspace keyspace) {
-        Errors.orThrow(keyspace.isTentative() ? Errors.CROSSSLOT : Reply.OK);
+        Errors.orThrow(keyspace.isTentative() ? Errors.crossSlot(keyspace.database()) : Reply.OK);
         keyspace.requireTimeToList();
         return keyspace.uncommittedKeys() == null ? keyspace.commitSoFar() : CompletableFuture.completedFuture(null);
     }

@@ -6,6 +6,7 @@ import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Key;
 import io.dotkv.redis.database.Database;
+import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.database.Keyspace;
 import io.dotkv.redis.database.Replies;
 import io.dotkv.redis.database.Requester;
@@ -61,8 +62,8 @@ final class TransactionRun {
                     watched.keys().isEmpty(), DISCARDED + "after WATCH all its keys must be in one database.");
             CommandException.unless(
                     used.stream().noneMatch(session.caller()::isStrict),
-                    DISCARDED + "it has keys in the strict database and in another one. Split it, or move the strict"
-                            + " database with the option --redis-strict-database of the nodes.");
+                    DISCARDED + "it has keys in the strict database and in another one."
+                            + Errors.inStrict(session.databases().strictNumber()));
             used.forEach(number -> session.databases().requireOpen(session.caller(), number));
         }
     }

@@ -59,7 +59,8 @@ class DatabasesTest {
     @Test
     void movingTheStrictDatabaseHidesKeysAndNeverMixesThem() {
         redis.client(0, 1).expect("SET k strict > OK\nSELECT 15 > OK\nSET k available > OK");
-        assertThat(redis.client(0, 1).exec("INCR a", "INCR b")).contains("CROSSSLOT", "--redis-strict-database");
+        assertThat(redis.client(0, 1).exec("INCR a", "INCR b"))
+                .contains("CROSSSLOT", "dotkv cluster database 1 --ordinary");
         redis.moveStrictDatabase(15);
         assertThat(redis.client(0, 1).exec("GET k", "INCR b")).isEqualTo("[null, 1]");
         redis.client(1, 15).expect("GET k > strict\nFLUSHALL > OK\nSET s strict > OK");

@@ -94,9 +94,13 @@ public final class ActivitySurvey {
                             .map(CompletableFuture::join)
                             .toList();
                     return view.agreement()
-                            .map(agreed -> summary(estimated(nodes, view, agreed, placements)).toBuilder()
-                                    .addAllAdvice(new AdviceFindings(nodes, PartitionShape.of(agreed)).all())
-                                    .build())
+                            .map(agreed -> {
+                                AdviceFindings findings = new AdviceFindings(nodes, PartitionShape.of(agreed));
+                                return summary(estimated(nodes, view, agreed, placements)).toBuilder()
+                                        .addAllAdvice(findings.all())
+                                        .addAllAdvice(findings.ofStrictDatabase(agreed.settings()))
+                                        .build();
+                            })
                             .orElseGet(() -> summary(nodes));
                 });
     }

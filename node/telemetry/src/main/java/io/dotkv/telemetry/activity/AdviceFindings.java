@@ -1,5 +1,6 @@
 package io.dotkv.telemetry.activity;
 
+import io.dotkv.cluster.api.state.KeyspaceSettings;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.PartitionRule;
 import io.dotkv.proto.node.v1.AdviceTopic;
@@ -42,6 +43,15 @@ record AdviceFindings(List<NodeActivity> nodes, PartitionShape shape) {
                                         large.number,
                                         AdviceText.ofPartition(large.number, large.bytes, large.usualBytes, shape))))
                 .toList();
+    }
+
+    /** The reports can be older than the operator's choice. */
+    List<PartitioningAdvice> ofStrictDatabase(KeyspaceSettings settings) {
+        int strict = settings.strictDatabase();
+        return !settings.isStrictChosen()
+                        && nodes.stream().anyMatch(node -> node.getRequests().getHasUnchosenStrictWrites())
+                ? List.of(advice(AdviceTopic.ADVICE_TOPIC_STRICT_DATABASE, strict, AdviceText.ofStrictWrites(strict)))
+                : List.of();
     }
 
     /** The reports can be older than the rule. */

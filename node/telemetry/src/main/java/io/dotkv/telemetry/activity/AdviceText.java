@@ -1,10 +1,11 @@
 package io.dotkv.telemetry.activity;
 
+import io.dotkv.cluster.api.state.KeyspaceSettings;
 import io.dotkv.kernel.PartitionRule;
 import java.util.List;
 import java.util.Locale;
 
-/** Words the advice on partitioning, for the log, the command line and the console alike. */
+/** Words the advice on databases and partitioning, for the log, the command line and the console alike. */
 final class AdviceText {
     private static final String GUIDE = " See docs/guide/partitioning.md.";
     private static final double MEGABYTE = 1e6;
@@ -23,6 +24,12 @@ final class AdviceText {
                 + (shape.rules().of(database) == PartitionRule.SLOT ? "give their keys one {tag}, or " : "")
                 + "run \"dotkv cluster partition-by N=" + remedy + "\" for an empty database N, and move them there."
                 + GUIDE;
+    }
+
+    static String ofStrictWrites(int database) {
+        return "A Redis client writes to database " + database
+                + ", which is the strict one: its transactions need keys with one {tag}, and its keys must stay small. "
+                + KeyspaceSettings.adviceFor(database) + " To keep it strict, run that with --strict instead.";
     }
 
     static String ofPartition(int partition, long bytes, long usualBytes, PartitionShape shape) {

@@ -58,7 +58,10 @@ public final class OwnActivity {
         return (withSizes ? sized : plain).within(REUSE_NANOS).thenApply(stored -> {
             NodeActivity.Builder own =
                     stored.toBuilder().setNode(node.name()).setState(ActivityState.ACTIVITY_STATE_ANSWERED);
-            requests.map(tally -> tally.spans().addTo(tally.counts())).ifPresent(own::setRequests);
+            requests.map(tally -> tally.spans().addTo(tally.counts()).toBuilder()
+                            .setHasUnchosenStrictWrites(tally.strictWrites().exist())
+                            .build())
+                    .ifPresent(own::setRequests);
             return own.build();
         });
     }

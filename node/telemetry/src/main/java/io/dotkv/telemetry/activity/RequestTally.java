@@ -43,6 +43,7 @@ public final class RequestTally {
     private final LongAdder[] buckets =
             Stream.generate(LongAdder::new).limit(BOUNDS.length + 1).toArray(LongAdder[]::new);
 
+    private final StrictWrites strictWrites = new StrictWrites();
     private final SpanTally spans;
 
     public RequestTally(Clock clock) {
@@ -138,5 +139,9 @@ public final class RequestTally {
 
     public SpanTally spans() {
         return spans;
+    }
+
+    public StrictWrites strictWrites() {
+        return strictWrites;
     }
 }

@@ -1,5 +1,6 @@
 package io.dotkv.telemetry.activity;
 
+import io.dotkv.cluster.api.state.KeyspaceSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Splitter;
@@ -84,5 +85,20 @@ final class AdviceTest {
                 .satisfiesExactly(
                         text -> assertThat(text).contains("Partition 7 has about 2,000 MB", "3 MB", "{tag}"),
                         text -> assertThat(text).contains("Partition 2", "all of database 2."));
+    }
+
+    @Test
+    void writesToTheStrictDatabaseGetAdviceUntilAnOperatorHasChosen() {
+        NodeActivity writer = NodeActivity.newBuilder()
+                .setRequests(RequestCounts.newBuilder().setHasUnchosenStrictWrites(true))
+                .build();
+        PartitionShape shape = shape(PartitionRule.KEY, false);
+        AdviceFindings written = new AdviceFindings(List.of(NodeActivity.getDefaultInstance(), writer), shape);
+
+        assertThat(written.ofStrictDatabase(KeyspaceSettings.DEFAULT))
+                .singleElement()
+                .matches(advice -> advice.getText().contains("dotkv cluster database 1 --ordinary"));
+        assertThat(written.ofStrictDatabase(KeyspaceSettings.DEFAULT.afterChoice(1, true))).isEmpty();
+        assertThat(new AdviceFindings(List.of(), shape).ofStrictDatabase(KeyspaceSettings.DEFAULT)).isEmpty();
     }
 }

@@ -10,7 +10,12 @@ import io.dotkv.cli.option.OutputOption;
 import io.dotkv.client.DotKv;
 import io.dotkv.client.admin.cluster.DatabaseInfo;
 import io.dotkv.client.admin.cluster.RuleOutcome;
+import io.dotkv.client.data.Bytes;
+import io.dotkv.client.data.Codec;
+import io.dotkv.client.keys.Scan;
+import io.dotkv.client.strict.StrictScan;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -21,7 +26,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "database",
         description = {
-            "Shows the settings of the numbered databases, or gives one of them a region or a rule of partitioning.",
+            "Shows the settings of the numbered databases, or makes one of them ordinary or strict, or gives it a region or a rule of partitioning.",
             "A region runs all commands of its database, so that counters, locks and queues work across "
                     + "regions. Other regions refuse those commands while they cannot reach it."
         })
@@ -47,6 +52,23 @@ final class ClusterDatabaseCommand extends WriteCommand {
                             + "Default: no change.")
     private @Nullable String rule;
 
+    @Option(
+            names = "--ordinary",
+            description =
+                    "Make the strict database an ordinary one, like database 0. Redis clients then have no strict one.")
+    private boolean isOrdinary;
+
+    @Option(
+            names = "--strict",
+            description = "Make the database the strict one, with all strict keys. The former one becomes ordinary.")
+    private boolean isStrict;
+
+    @Option(
+            names = "--hide-keys",
+            description =
+                    "With --ordinary or --strict: go on if the database has keys, which Redis clients then no longer see.")
+    private boolean hidesKeys;
+
     @Mixin
     private OutputOption output = new OutputOption();
 
@@ -64,7 +86,16 @@ final class ClusterDatabaseCommand extends WriteCommand {
         UsageException.refuse(
                 rule != null && !rule.matches(ClusterPartitionByCommand.RULES),
                 "--partition-by is key, slot or database");
+        UsageException.refuse(
+                (isOrdinary || isStrict)
+                        && (number == null || isOrdinary == isStrict || region != null || rule != null),
+                "--ordinary or --strict needs the number of a database, and no other change");
+        UsageException.refuse(hidesKeys && !isOrdinary && !isStrict, "--hide-keys needs --ordinary or --strict");
+        UsageException.refuse(isStrict && Objects.equals(number, 0), "database 0 is never the strict one");
         try (DotKv db = options.open()) {
+            if (number != null && (isOrdinary || isStrict)) {
+                return choose(db, number);
+            }
             if (number != null && rule != null) {
                 RuleOutcome outcome = db.admin().cluster().partitionBy(number, rule);
                 show(List.of(outcome.database()));
@@ -78,6 +109,41 @@ final class ClusterDatabaseCommand extends WriteCommand {
             show(number == null ? all : List.of(all.get(number)));
             return ExitCode.OK;
         }
+    }
+
+    private int choose(DotKv db, int database) {
+        boolean hides = db.admin().cluster().databases().get(database).isStrict() != isStrict;
+        if (hides && !hidesKeys && hasKeys(db, database)) {
+            console.say(
+                    "database " + database + " has keys, which Redis clients would no longer see. Nothing was changed. "
+                            + (isStrict
+                                    ? "Choose an empty database"
+                                    : "Run \"dotkv cluster database N --strict\" to find them in an empty database N instead")
+                            + ", delete the keys, or add --hide-keys.");
+            return ExitCode.REFUSED;
+        }
+        show(List.of(db.admin().cluster().setDatabaseStrict(database, isStrict)));
+        if (hides && !hidesKeys && hasKeys(db, database)) {
+            console.say("keys were written during the change, and are now hidden. They appear again with "
+                    + (isStrict ? "--ordinary." : "--strict."));
+        }
+        return ExitCode.OK;
+    }
+
+    /** Whether there are keys of the kind that the database is to lose. */
+    private boolean hasKeys(DotKv db, int database) {
+        if (isOrdinary) {
+            return db.strict(Codec.binary())
+                    .scan(StrictScan.all().withPageSize(1))
+                    .findFirst()
+                    .isPresent();
+        }
+        return db.keys(Codec.binary(), Codec.binary())
+                .scanContents(Scan.prefix(Codec.binary().inDatabase(database).encode(Bytes.EMPTY))
+                        .withPageSize(1)
+                        .withoutLargeCollections())
+                .findFirst()
+                .isPresent();
     }
 
     private int changed(DatabaseInfo after, String wanted) {

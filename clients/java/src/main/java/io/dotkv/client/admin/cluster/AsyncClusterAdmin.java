@@ -140,6 +140,19 @@ public final class AsyncClusterAdmin {
                 revision -> afterHandover(database, revision));
     }
 
+    /** See {@link ClusterAdmin#setDatabaseStrict(int, boolean)}. */
+    public CompletionStage<DatabaseInfo> setDatabaseStrict(int database, boolean isStrict) {
+        return Stages.then(
+                change(
+                        ClusterServiceGrpc.getUpdateDatabaseMethod(),
+                        UpdateDatabaseRequest.newBuilder()
+                                .setDatabase(database)
+                                .setStrict(isStrict)
+                                .build(),
+                        UpdateDatabaseResponse::getRevision),
+                revision -> afterHandover(database, revision));
+    }
+
     /** See {@link ClusterAdmin#partitionBy(int, String)}. */
     public CompletionStage<RuleOutcome> partitionBy(int database, String rule) {
         return Stages.then(

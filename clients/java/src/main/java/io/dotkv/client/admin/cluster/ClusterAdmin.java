@@ -72,6 +72,14 @@ public final class ClusterAdmin {
     }
 
     /**
+     * Has Redis clients find the strict keys under this number, or makes it an ordinary database. The keys that the
+     * number has stood for stay stored, and are hidden from Redis clients.
+     */
+    public DatabaseInfo setDatabaseStrict(int database, boolean isStrict) {
+        return Blocking.await(async.setDatabaseStrict(database, isStrict));
+    }
+
+    /**
      * Gives an empty database another rule of partitioning, and waits up to two minutes for the outcome. It is refused
      * while a member is down, or partitions move.
      *

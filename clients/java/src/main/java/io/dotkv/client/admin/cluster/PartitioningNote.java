@@ -19,7 +19,9 @@ public record PartitioningNote(Subject subject, int number, String text) {
         /** A partition has grown far beyond the others. */
         LARGE_PARTITION,
         /** Something that only a later version knows. */
-        OTHER
+        OTHER,
+        /** Redis clients write to the strict database, which no operator has chosen to be that. */
+        STRICT_DATABASE
     }
 
     static PartitioningNote decode(PartitioningAdvice advice) {
@@ -27,6 +29,7 @@ public record PartitioningNote(Subject subject, int number, String text) {
             case ADVICE_TOPIC_BEFORE_GROWTH -> Subject.BEFORE_GROWTH;
             case ADVICE_TOPIC_SPANNING_PROGRAMS -> Subject.SPANNING_PROGRAMS;
             case ADVICE_TOPIC_LARGE_PARTITION -> Subject.LARGE_PARTITION;
+            case ADVICE_TOPIC_STRICT_DATABASE -> Subject.STRICT_DATABASE;
             case ADVICE_TOPIC_UNSPECIFIED, UNRECOGNIZED -> Subject.OTHER;
         };
         return new PartitioningNote(subject, advice.getNumber(), advice.getText());
