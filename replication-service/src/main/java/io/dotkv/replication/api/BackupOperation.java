@@ -4,6 +4,7 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
+import io.dotkv.kernel.PartitionRules;
 import io.dotkv.replication.api.Access.Role;
 import io.dotkv.storage.api.RowPage.KeyedRow;
 import io.dotkv.storage.api.strict.KeySpace;
@@ -34,10 +35,10 @@ public sealed interface BackupOperation<R> extends Operation<R> {
      *
      * @param tokenBound above its fencing tokens
      */
-    record Source(String clusterId, int partitions, long tokenBound, long rulesVersion) {
+    record Source(String clusterId, int partitions, long tokenBound, long rulesVersion, PartitionRules rules) {
         /** For a restore, which works under any rules of partitioning. */
         public Source(String clusterId, int partitions, long tokenBound) {
-            this(clusterId, partitions, tokenBound, 0);
+            this(clusterId, partitions, tokenBound, 0, PartitionRules.BY_KEY);
         }
     }
 

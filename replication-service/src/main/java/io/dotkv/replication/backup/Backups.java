@@ -58,7 +58,8 @@ public final class Backups {
                     agreement.clusterId(),
                     agreement.layout().partitions(),
                     offset + versions,
-                    agreement.layout().ruleState().lastChange()));
+                    agreement.layout().ruleState().lastChange(),
+                    agreement.layout().rules()));
         });
     }
 

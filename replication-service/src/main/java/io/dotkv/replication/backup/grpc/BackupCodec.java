@@ -2,8 +2,10 @@ package io.dotkv.replication.backup.grpc;
 
 import com.google.protobuf.Timestamp;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.PartitionRule;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.proto.backup.v1.BackupRow;
 import io.dotkv.proto.backup.v1.DescribeSourceResponse;
@@ -35,8 +37,13 @@ final class BackupCodec {
     private BackupCodec() {}
 
     static DescribeSourceResponse encode(BackupOperation.Source source) {
-        return DescribeSourceResponse.newBuilder()
-                .setClusterId(source.clusterId())
+        DescribeSourceResponse.Builder message = DescribeSourceResponse.newBuilder();
+        for (int database = 0; database < DatabaseKeys.COUNT; database++) {
+            if (source.rules().of(database) != PartitionRule.KEY) {
+                message.putPartitionBy(database, source.rules().of(database).toString());
+            }
+        }
+        return message.setClusterId(source.clusterId())
                 .setPartitions(source.partitions())
                 .setTokenBound(source.tokenBound())
                 .setRulesVersion(source.rulesVersion())

@@ -93,6 +93,11 @@ public final class RestoreCommand extends ConsoleCommand {
                     "After the keys, add the users that the cluster lacks, with their roles and limits, and the revocations of certificates. Tokens are not restored.")
     private boolean withUsers;
 
+    @Option(
+            names = "--keep-rules",
+            description = "Do not give empty databases the rules of partitioning that the backup has recorded.")
+    private boolean keepsRules;
+
     @Mixin
     private OutputOption output = new OutputOption();
 
@@ -130,6 +135,7 @@ public final class RestoreCommand extends ConsoleCommand {
                 .withSequenceGap(sequenceGap)
                 .withVerifier(check);
         options = target == null ? options : options.into(target);
+        options = keepsRules ? options.keepingRules() : options;
         return withUsers ? options.withUsers() : options;
     }
 
@@ -148,6 +154,12 @@ public final class RestoreCommand extends ConsoleCommand {
     private final class RestoreProgress extends BackupProgress {
         RestoreProgress() {
             super(console);
+        }
+
+        @Override
+        public void ruleNotRestored(int database, String rule, String why) {
+            console.say("database " + database + " was partitioned by " + DisplayText.line(rule)
+                    + ", and does not get that rule back: " + DisplayText.line(why));
         }
 
         @Override

@@ -18,6 +18,9 @@ public interface BackupListener {
     /** The backup is checked, and its first rows are about to be written into this cluster. */
     default void restoring(Backup backup, String clusterId) {}
 
+    /** A database keeps its rule of partitioning, although the backup has this other one. The restore goes on. */
+    default void ruleNotRestored(int database, String rule, String why) {}
+
     /** Other regions could not be asked, so the backup is sure to have only what this region has acknowledged. */
     default void ofOneRegion(String region) {}
 

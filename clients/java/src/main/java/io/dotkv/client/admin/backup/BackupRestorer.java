@@ -1,6 +1,9 @@
 package io.dotkv.client.admin.backup;
 
 import com.google.protobuf.ByteString;
+import io.dotkv.client.admin.cluster.AsyncClusterAdmin;
+import io.dotkv.client.admin.cluster.DatabaseInfo;
+import io.dotkv.client.admin.cluster.RuleOutcome;
 import io.dotkv.client.admin.security.AsyncSecurityAdmin;
 import io.dotkv.client.admin.security.PolicyRestore;
 import io.dotkv.client.call.DotKvException;
@@ -20,6 +23,8 @@ import io.dotkv.proto.backup.v1.RestoreRowsRequest;
 import io.dotkv.proto.backup.v1.RestoreRowsResponse;
 import io.dotkv.proto.backup.v1.RestoreSpec;
 import java.io.IOException;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -36,6 +41,9 @@ final class BackupRestorer {
 
     /** What the rows of large collections begin with. Two bytes of length and their key follow. */
     private static final ByteString ELEMENTS = StrictRows.RESERVED.concat(ByteString.copyFromUtf8("e"));
+
+    /** The rules of partitioning. Each keeps more keys together than the one before. */
+    private static final List<String> RULES = List.of("key", "slot", "database");
 
     private final BackupTransfer calls;
     private final BackupChain chain;
@@ -58,6 +66,12 @@ final class BackupRestorer {
         }
         String clusterId = begin();
         calls.listener().restoring(chain.newest(), clusterId);
+        Map<Integer, String> rules = spec.getSource().getPartitionByMap();
+        if (options.restoresRules() && !rules.isEmpty()) {
+            for (int database = 0; database < DatabaseCodec.COUNT; database++) {
+                restoreRule(database, rules.getOrDefault(database, "key"));
+            }
+        }
         try {
             restoreRows(clusterId);
             // The policy can have changed while the keys were restored.
@@ -71,6 +85,35 @@ final class BackupRestorer {
                     "");
             incomplete.initCause(failure);
             throw incomplete;
+        }
+    }
+
+    /** No rule is loosened, because people restore into a cluster with a tighter one in order to change it. */
+    private void restoreRule(int database, String rule) {
+        AsyncClusterAdmin cluster = new AsyncClusterAdmin(calls.caller().withRetry(Retry.ROUNDS));
+        try {
+            DatabaseInfo before = Blocking.await(cluster.databases()).stream()
+                    .filter(each -> each.number() == database && !each.isStrict())
+                    .findFirst()
+                    .orElse(null);
+            if (before == null || before.partitionBy().equals(rule)) {
+                return;
+            } else if (RULES.indexOf(before.partitionBy()) > RULES.indexOf(rule)) {
+                calls.listener()
+                        .ruleNotRestored(
+                                database, rule, "its rule " + before.partitionBy() + " keeps more keys together");
+                return;
+            }
+            RuleOutcome outcome = Blocking.await(cluster.partitionBy(database, rule));
+            if (!outcome.database().partitionBy().equals(rule)) {
+                calls.listener()
+                        .ruleNotRestored(
+                                database,
+                                rule,
+                                outcome.objection().isEmpty() ? "the change has not ended" : outcome.objection());
+            }
+        } catch (DotKvException failure) {
+            calls.listener().ruleNotRestored(database, rule, String.valueOf(failure.getMessage()));
         }
     }
 

@@ -13,11 +13,13 @@ public final class RestoreOptions {
             RestoreSpec.newBuilder().setMode(RestoreMode.ONCE).setSequenceGap(1_000_000),
             null,
             false,
+            false,
             RowVerifier.NONE);
 
     private final RestoreSpec spec;
     private final @Nullable String target;
     private final boolean hasUsers;
+    private final boolean keepsRules;
     private final RowVerifier verifier;
 
     /** Which keys are written. */
@@ -30,10 +32,16 @@ public final class RestoreOptions {
         OVERWRITE
     }
 
-    private RestoreOptions(RestoreSpec.Builder spec, @Nullable String target, boolean hasUsers, RowVerifier verifier) {
+    private RestoreOptions(
+            RestoreSpec.Builder spec,
+            @Nullable String target,
+            boolean hasUsers,
+            boolean keepsRules,
+            RowVerifier verifier) {
         this.spec = spec.build();
         this.target = target;
         this.hasUsers = hasUsers;
+        this.keepsRules = keepsRules;
         this.verifier = verifier;
     }
 
@@ -48,7 +56,7 @@ public final class RestoreOptions {
 
     /** Replaces the prefix by this one. Without a prefix, it is put before each key. */
     public RestoreOptions into(String target) {
-        return new RestoreOptions(spec.toBuilder(), target, hasUsers, verifier);
+        return new RestoreOptions(spec.toBuilder(), target, hasUsers, keepsRules, verifier);
     }
 
     /**
@@ -64,16 +72,21 @@ public final class RestoreOptions {
 
     /** After the keys, adds the users and revocations that the cluster lacks. Tokens are not restored. */
     public RestoreOptions withUsers() {
-        return new RestoreOptions(spec.toBuilder(), target, true, verifier);
+        return new RestoreOptions(spec.toBuilder(), target, true, keepsRules, verifier);
+    }
+
+    /** Changes no rule of partitioning. Otherwise a restore of all keys gives empty databases those of the backup. */
+    public RestoreOptions keepingRules() {
+        return new RestoreOptions(spec.toBuilder(), target, hasUsers, true, verifier);
     }
 
     /** Checks each selected row before any is written. */
     public RestoreOptions withVerifier(RowVerifier verifier) {
-        return new RestoreOptions(spec.toBuilder(), target, hasUsers, verifier);
+        return new RestoreOptions(spec.toBuilder(), target, hasUsers, keepsRules, verifier);
     }
 
     private RestoreOptions with(RestoreSpec.Builder changed) {
-        return new RestoreOptions(changed, target, hasUsers, verifier);
+        return new RestoreOptions(changed, target, hasUsers, keepsRules, verifier);
     }
 
     RestoreSpec spec(BackupManifest manifest) {
@@ -82,6 +95,10 @@ public final class RestoreOptions {
                 .setSource(manifest.getSource())
                 .setTargetBytes(target == null ? spec.getPrefixBytes() : StrictRows.name(target))
                 .build();
+    }
+
+    boolean restoresRules() {
+        return !keepsRules && target == null && spec.getPrefixBytes().isEmpty();
     }
 
     boolean hasUsers() {
