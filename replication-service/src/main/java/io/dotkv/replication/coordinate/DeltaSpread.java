@@ -130,6 +130,11 @@ final class DeltaSpread {
         return begin(0, candidates.reachable());
     }
 
+    /** Whether the round has its result. */
+    boolean isOver() {
+        return isOver;
+    }
+
     Progress progress() {
         return new Progress(storedBy(), fence, isDoubtful);
     }

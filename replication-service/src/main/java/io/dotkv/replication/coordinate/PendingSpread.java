@@ -11,6 +11,7 @@ import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.Confirmation;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PackedWrites;
+import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.WriteId;
 import java.util.List;
@@ -204,12 +205,40 @@ public final class PendingSpread extends RunningCoordination<SpreadEffect> {
         ReplicaClient client = targets.replicas().get(replica);
         PackedWrites packed = request.packed();
         if (packed == null) {
-            client.apply(callOf(delta), outcome -> applied(replica, outcome));
+            client.apply(callOf(delta), outcome -> appliedUnlessBusy(replica, delta, outcome));
         } else {
             client.applyAll(
                     new Requests.ApplyAll(targets.topology().placement(), packed, untilNanos),
-                    outcome -> applied(replica, outcome));
+                    outcome -> appliedUnlessBusy(replica, delta, outcome));
         }
+    }
+
+    /** A replica whose queue is full is asked again after a pause, as long as the level is not reached without it. */
+    private void appliedUnlessBusy(int replica, Delta delta, Outcome<Confirmation> outcome) {
+        if (!(outcome instanceof Outcome.Refused<Confirmation>(Refusal refusal))
+                || refusal.reason() != Refusal.Reason.OVERLOADED
+                || refusal.cause() == Refusal.Cause.STORAGE_FULL
+                || !canWait()) {
+            applied(replica, outcome);
+            return;
+        }
+        Timers.Alarm pause = new Timers.Alarm() {
+            @Override
+            protected void ring() {
+                if (canWait()) {
+                    apply(replica, delta);
+                } else {
+                    applied(replica, outcome);
+                }
+            }
+        };
+        port.timers().set(pause, port.clock().monotonicNanos() + RESEND_NANOS);
+    }
+
+    private synchronized boolean canWait() {
+        return !spread.isOver()
+                && !port.admission().isClosed()
+                && request.deadlineNanos() - port.clock().monotonicNanos() > 2 * RESEND_NANOS;
     }
 
     private Requests.Apply callOf(Delta delta) {
