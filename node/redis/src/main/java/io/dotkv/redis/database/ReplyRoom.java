@@ -211,6 +211,8 @@ public final class ReplyRoom {
 
     /** Waits for the room of the next run, after one has given way. */
     CompletionStage<Boolean> reserveForNextRun() {
+        // Those who hold the room may be waiting for the pass.
+        pass.release();
         reservation.resize(Math.min(keptBytes, reservation.bytes()));
         return await(
                 reservation.growTo(Math.min(lackedBytes, account.maxBytes() / GROWTH + 1) * GROWTH), PATIENCE_NANOS);
