@@ -161,7 +161,7 @@ final class ReplicaSet {
         if (missing > set.size()) {
             return true;
         }
-        for (int index = 0; index < set.size(); index++) {
+        for (int index = 0; index < set.size() && missing > 0; index++) {
             missing -= set.get(index).isReachable() ? 1 : 0;
         }
         return missing <= 0;

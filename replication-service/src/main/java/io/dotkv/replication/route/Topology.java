@@ -47,7 +47,7 @@ public final class Topology {
     private final boolean isGuest;
     private final List<ReplicaClient> all;
     private final Map<NodeId, ReplicaClient> byNode;
-    private final Map<Integer, ReplicaClient> byNumber = new LinkedHashMap<>();
+    private final @Nullable ReplicaClient[] byNumber;
 
     /** The replica sets by partition, each made when it is first used. Threads that race make equal sets. */
     private final @Nullable ReplicaSet[] sets;
@@ -84,7 +84,9 @@ public final class Topology {
         this.tokens = tokens;
         this.all = ownFirst(agreement.nodes(), replicas);
         this.byNode = new LinkedHashMap<>(replicas);
-        agreement.state().members().forEach(member -> byNumber.put(member.number(), replicas.get(member.node())));
+        ReplicaClient[] numbered = new ReplicaClient[agreement.state().numbers().length()];
+        agreement.state().members().forEach(member -> numbered[member.number()] = replicas.get(member.node()));
+        this.byNumber = numbered;
         this.sets = new ReplicaSet[partitioning.partitions()];
         this.fallbacks = all.stream()
                 .flatMap(replica -> agreement.state().member(replica.node()).stream()
@@ -282,7 +284,7 @@ public final class Topology {
 
     /** The storage of the member with this number; null if there is no such member. */
     public @Nullable ReplicaClient numbered(int member) {
-        return byNumber.get(member);
+        return member >= 0 && member < byNumber.length ? byNumber[member] : null;
     }
 
     /** The storage of a node; empty if the node has departed. */

@@ -109,7 +109,8 @@ public final class EpochAcceptor {
         // The gate is read first, because a resignation opens it last.
         Gate now = gate;
         List<HomeEpoch> held = epochs;
-        if (epoch.home() != own || !held.contains(epoch) || held.getFirst().home() != own || !epoch.isAfter(resigned)) {
+        boolean isHeld = !held.isEmpty() && (epoch.equals(held.get(0)) || held.contains(epoch));
+        if (epoch.home() != own || !isHeld || held.get(0).home() != own || !epoch.isAfter(resigned)) {
             return Gate.CLOSED;
         }
         return now == Gate.DRAINING && clock.monotonicNanos() - drainUntilNanos >= 0 ? Gate.OPEN : now;

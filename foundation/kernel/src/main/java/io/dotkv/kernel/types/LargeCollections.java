@@ -48,8 +48,9 @@ public final class LargeCollections {
     }
 
     public static boolean hasHead(Row row) {
-        for (Leaf leaf : row.leaves()) {
-            if (headOf(leaf) != null) {
+        // Each read calls this, so it makes no iterator.
+        for (int at = 0; at < row.leaves().size(); at++) {
+            if (headOf(row.leaves().get(at)) != null) {
                 return true;
             }
         }

@@ -46,6 +46,10 @@ public final class Requester {
     private @Nullable ItemSpool spool;
     private @Nullable HostedCall hostedCall;
     private volatile @Nullable BiConsumer<Operation<?>, Object> onDone;
+
+    /** The thread that is in {@link #withoutYield}. Other threads only compare it with themselves. */
+    private @Nullable Thread unyielding;
+
     private int copies = Integer.MAX_VALUE;
     private int selected;
 
@@ -196,9 +200,26 @@ public final class Requester {
         return inNextTask(begin(operation).handle(Requester::resultOf));
     }
 
+    /**
+     * Begins the last requests that a client has sent, on the scheduler. If their first call is answered at once, they
+     * go on without a further task, because the client is about to give up its turn anyway.
+     */
+    public <T> T withoutYield(Supplier<T> begin) {
+        unyielding = Thread.currentThread();
+        try {
+            return begin.get();
+        } finally {
+            unyielding = null;
+        }
+    }
+
     /** Continues in a task of its own, so that other clients get a turn. A worker need not wait for that. */
     <T> CompletionStage<T> inNextTask(CompletableFuture<T> running) {
-        return WorkerThread.isCurrent() && running.isDone()
+        boolean goesOn = Thread.currentThread().equals(unyielding);
+        if (goesOn) {
+            unyielding = null;
+        }
+        return (goesOn || WorkerThread.isCurrent()) && running.isDone()
                 ? running
                 : running.thenApplyAsync(value -> value, scheduler::execute);
     }

@@ -1,6 +1,7 @@
 package io.dotkv.redis.session;
 
 import io.dotkv.commands.Command;
+import io.dotkv.commands.Executed;
 import io.dotkv.commands.Reply;
 import io.dotkv.redis.Request;
 import io.dotkv.redis.database.Database;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -182,7 +184,9 @@ final class Dispatcher {
         }
         startWork();
         session.caller().spool(session.connection().spool());
-        finish(node.databases().get(session.database()).run(session.caller(), commands), all -> {
+        Supplier<CompletionStage<List<Executed>>> run =
+                () -> node.databases().get(session.database()).run(session.caller(), commands);
+        finish(commands.size() == backlog.size() ? session.caller().withoutYield(run) : run.get(), all -> {
             session.caller().spool(null);
             long shareNanos = spentNanos() / all.size();
             for (int at = 0; at < all.size(); at++) {

@@ -140,7 +140,13 @@ public final class ExchangeLinks {
     }
 
     public boolean isEstablished() {
-        return all(ExchangeLink::isEstablished);
+        // Each read asks this several times, and a call through a predicate is not inlined.
+        for (int index = 0; index < allLinks.size(); index++) {
+            if (!allLinks.get(index).isEstablished()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     public boolean isAnswering() {
