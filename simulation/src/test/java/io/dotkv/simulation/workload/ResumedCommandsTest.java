@@ -93,6 +93,18 @@ class ResumedCommandsTest {
         assertThat(c.await(send("HTTL s FIELDS 1 f"))).isEqualTo("-1");
     }
 
+    @Test
+    void aResumedTransactionRenewsNoKeyThatHasExpiredInBetween() {
+        CompletableFuture<String> reply =
+                begin("SET s v PX 4000", "MULTI;" + numbered(13_000, "INCR k;", "") + "PERSIST s;EXEC");
+
+        c.node("n1").kill();
+
+        assertThat(c.await(reply)).startsWith("UNKNOWN");
+        c.pass(5 * SECOND);
+        assertThat(c.await(send("EXISTS s"))).isEqualTo("0");
+    }
+
     private void failHome(int turn) {
         switch (turn % 5) {
             case 0 -> c.node("n1").kill();

@@ -112,7 +112,14 @@ final class LatchedRun {
     CompletionStage<Reply> carryOut(SortedMap<Bytes, Bytes> groups, KeyProgram program) {
         receipts.join(caller);
         holds.add(caller.room().holdUnderLatches());
-        resumable = path.resumes() && caller.hostedCall() == null ? new ResumableCommand(this, caller) : null;
+        resumable = path.resumes() && caller.hostedCall() == null
+                ? new ResumableCommand(
+                        this,
+                        caller,
+                        path.scope().form() == Scope.Form.PLAIN_TRANSACTION
+                                ? path.scope().keys()
+                                : List.of())
+                : null;
         return keyspace.carryOut(_ -> caller.onScheduler(ask(new ProgramStep.Begin(groups)))
                         .thenCompose(_ -> program.run(keyspace))
                         .exceptionally(Errors::of)

@@ -42,9 +42,12 @@ final class ResumableCommand {
     /** A home accepts the instant of a run only up to 10 s before or after its latches, and else takes the present. */
     private static final long MAX_LATENESS_MILLIS = 8_000;
 
+    /** For a home in between whose clock was ahead of the present one's. */
+    private static final long SKEW_MILLIS = 10_000;
+
     /**
      * A new run keeps the instant of the first. So these verbs could renew a field that another client has seen expired
-     * in between, as could a transaction, which begins with {@code .version} after a {@code WATCH}.
+     * in between, as could a transaction that begins with {@code .version} after a {@code WATCH}.
      */
     private static final Set<String> NEVER_RESUMED =
             Set.of("hexpire", "hpexpire", "hexpireat", "hpexpireat", "hpersist", "hgetex", ".version");
@@ -55,6 +58,10 @@ final class ResumableCommand {
     private record Done(ProgramStep step, List<Reply> replies) {}
 
     private final Requester caller;
+
+    /** All keys of a transaction, including those that it has yet to use. Empty for a single command. */
+    private final List<Bytes> ofTransaction;
+
     private final List<Done> sinceCommit = new ArrayList<>(0);
 
     /** The keys that the steps have named, each with its position. */
@@ -75,7 +82,8 @@ final class ResumableCommand {
     /** The error of all further steps, if no run could take over. */
     private Reply.@Nullable Failed lost;
 
-    ResumableCommand(LatchedRun first, Requester caller) {
+    ResumableCommand(LatchedRun first, Requester caller, List<Bytes> ofTransaction) {
+        this.ofTransaction = ofTransaction;
         this.run = first;
         this.caller = caller;
     }
@@ -213,26 +221,39 @@ final class ResumableCommand {
                     return run.askHere(Objects.requireNonNull(begin));
                 })
                 .thenCompose(_ -> read(last.keys))
-                .thenCompose(now -> now.equals(last)
-                        ? expiresNothing(List.copyOf(used.keySet()))
-                        : CompletableFuture.completedFuture(false))
+                .thenCompose(now -> now.equals(last) ? expiresNothing() : CompletableFuture.completedFuture(false))
                 .thenCompose(isSafe -> isSafe ? repeatWrites() : CompletableFuture.completedFuture(false))
                 .exceptionallyCompose(thrown ->
                         mayResume(Errors.of(thrown)) ? takeOver(error) : CompletableFuture.completedFuture(false));
     }
 
-    /** Tells whether no key or field can expire in the middle of the new run. */
-    private CompletionStage<Boolean> expiresNothing(List<Key> keys) {
-        if (Math.abs(run.latenessMillis()) < MAX_LATENESS_MILLIS) {
+    /**
+     * Tells whether no key or field can expire in the middle of the new run. A transaction could also renew a key that
+     * another client has seen expired since its instant.
+     */
+    private CompletionStage<Boolean> expiresNothing() {
+        long lateMillis = Math.abs(run.latenessMillis());
+        boolean keepsInstant = lateMillis < MAX_LATENESS_MILLIS;
+        if (keepsInstant && ofTransaction.isEmpty()) {
             return CompletableFuture.completedFuture(true);
         }
+        List<Key> keys = Stream.concat(
+                        used.keySet().stream(), ofTransaction.stream().map(Key::new))
+                .distinct()
+                .limit(MAX_KEYS + 1L)
+                .toList();
+        if (keys.size() > MAX_KEYS || !keys.stream().allMatch(run::mayRead)) {
+            return CompletableFuture.completedFuture(false);
+        }
+        List<String> verbs = keepsInstant ? List.of("pttl") : List.of("pttl", "hlen");
         List<Command> looks = keys.stream()
-                .flatMap(key -> Stream.of("pttl", "hlen").map(verb -> Command.of(Verbs.named(verb), key)))
+                .flatMap(key -> verbs.stream().map(verb -> Command.of(Verbs.named(verb), key)))
                 .toList();
         // Only a key with an expiry, or a hash, gives a positive number.
+        long most = keepsInstant ? lateMillis + SKEW_MILLIS : Long.MAX_VALUE;
         return runAll(looks, null)
-                .thenApply(replies ->
-                        replies.stream().noneMatch(reply -> reply instanceof Reply.Int(long number) && number > 0));
+                .thenApply(replies -> replies.stream()
+                        .noneMatch(reply -> reply instanceof Reply.Int(long number) && number > 0 && number <= most));
     }
 
     /** Tells whether all writes have got their former replies. */

@@ -200,6 +200,9 @@ public final class ProgramRun {
         if (!latches.hasGivenWay() && !Reply.isFault(reply)) {
             doNext(Task.COMMIT, Task.ANNOUNCE);
             removeNext(removals.takeAll());
+        } else if (hasCommitted) {
+            uncommitted.undo();
+            doNext(Task.ANNOUNCE);
         }
     }
 
