@@ -12,6 +12,7 @@ import io.dotkv.cluster.api.state.RuleChange;
 import io.dotkv.cluster.api.state.SettingsChange;
 import io.dotkv.cluster.api.state.SettingsRecord;
 import io.dotkv.cluster.api.state.StateChange;
+import io.dotkv.kernel.Feature;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionRule;
 import java.util.List;
@@ -68,8 +69,10 @@ public record DatabaseAdmin(Cluster cluster) {
                 throw ClusterAdmin.refused(
                         StateChange.Refusal.UNFIT,
                         "database " + database + " has a region, which the strict one cannot have");
-            } else if (!view.tooOld().isEmpty()) {
-                throw ClusterAdmin.refused(StateChange.Refusal.UNFIT, ClusterMessages.tooOld(view.tooOld()));
+            } else if (!Feature.STRICT_CHOICE.isIn(view.format(Feature.UNKNOWN_FORMAT))) {
+                throw ClusterAdmin.refused(
+                        StateChange.Refusal.UNFIT,
+                        "some nodes may run an older release. Upgrade or start them, or restart the nodes with --redis-strict-database");
             }
             return begin(agreed, new SettingsChange(after), after.equals(before));
         });

@@ -9,7 +9,10 @@ package io.dotkv.kernel;
  */
 public enum Feature {
     /** The verbs {@code XDELEX} and {@code XACKDEL}. */
-    STREAM_DELETES(9);
+    STREAM_DELETES(9),
+
+    /** An operator's choice of the strict database, which an older node would drop from the settings at its start. */
+    STRICT_CHOICE(9);
 
     /** The format of this build. No feature and no data folder has a later one. */
     public static final int CURRENT_FORMAT = 9;

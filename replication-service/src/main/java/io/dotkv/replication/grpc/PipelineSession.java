@@ -72,6 +72,9 @@ final class PipelineSession<Q extends MessageLite, R extends MessageLite> implem
     /** Its part of {@link #waiting}. */
     private final AtomicLong waitingBytes = new AtomicLong();
 
+    /** Its part of {@link #room}, apart from the answer that the transport has. */
+    private final AtomicLong queuedBytes = new AtomicLong();
+
     private long handedBytes;
     private int arrived;
     private volatile @Nullable Future<?> session;
@@ -196,13 +199,14 @@ final class PipelineSession<Q extends MessageLite, R extends MessageLite> implem
                 break;
             }
             handedBytes = next.getSerializedSize();
+            queuedBytes.addAndGet(-handedBytes);
             out.onNext(next);
             written++;
         }
         if (over) {
             forget();
             return;
-        } else if (handedBytes > ByteBudget.SMALL_BYTES || (!answers.isEmpty() && !out.isReady())) {
+        } else if (handedBytes + queuedBytes.get() > ByteBudget.SMALL_BYTES && !out.isReady()) {
             stall.blocked(handedBytes);
         }
         postponed.proceedIfRead();
@@ -393,6 +397,7 @@ final class PipelineSession<Q extends MessageLite, R extends MessageLite> implem
         /** Queues an answer that has room. */
         private void answer(R response) {
             running.remove(this);
+            queuedBytes.addAndGet(response.getSerializedSize());
             answers.add(response);
             release();
             writer.wake();

@@ -94,13 +94,18 @@ public final class ConnectionCommands {
                                 NO_MULTI))
                 .forEach(table::add);
         Subcommands ofCluster = cluster.subcommands();
-        table.add(CommandSpec.local(
-                "cluster",
-                -2,
-                (session, request) -> node.isClusterFor(session)
-                        ? ofCluster.run(session, request)
-                        : CompletableFuture.completedFuture(noCluster(request)),
-                NO_SCRIPT));
+        Handler.Local alone = (session, request) -> node.isClusterFor(session)
+                ? ofCluster.run(session, request)
+                : CompletableFuture.completedFuture(noCluster(request));
+        Handler.OnKeys inTransaction = (session, request, _) -> {
+            CommandException.unless(
+                    !node.isClusterFor(session)
+                            || !Argument.option(request.words().get(1)).endsWith("keysinslot"),
+                    "ERR the keys of a slot cannot be listed inside a transaction");
+            return alone.run(session, request);
+        };
+        table.add(new CommandSpec(
+                "cluster", -2, Set.of(NO_SCRIPT), KeyPositions.NONE, new Handler.TwoWays(alone, inTransaction)));
         if (node.isClusterMode()) {
             table.add(immediate("asking", 1, (_, _) -> Reply.OK));
         }

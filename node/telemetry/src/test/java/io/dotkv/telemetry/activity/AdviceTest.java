@@ -1,9 +1,9 @@
 package io.dotkv.telemetry.activity;
 
-import io.dotkv.cluster.api.state.KeyspaceSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Splitter;
+import io.dotkv.cluster.api.state.KeyspaceSettings;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.PartitionRule;
 import io.dotkv.kernel.PartitionRules;
@@ -98,7 +98,9 @@ final class AdviceTest {
         assertThat(written.ofStrictDatabase(KeyspaceSettings.DEFAULT))
                 .singleElement()
                 .matches(advice -> advice.getText().contains("dotkv cluster database 1 --ordinary"));
-        assertThat(written.ofStrictDatabase(KeyspaceSettings.DEFAULT.afterChoice(1, true))).isEmpty();
-        assertThat(new AdviceFindings(List.of(), shape).ofStrictDatabase(KeyspaceSettings.DEFAULT)).isEmpty();
+        assertThat(written.ofStrictDatabase(KeyspaceSettings.DEFAULT.afterChoice(1, true)))
+                .isEmpty();
+        assertThat(new AdviceFindings(List.of(), shape).ofStrictDatabase(KeyspaceSettings.DEFAULT))
+                .isEmpty();
     }
 }

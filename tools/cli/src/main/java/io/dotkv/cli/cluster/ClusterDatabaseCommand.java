@@ -89,7 +89,7 @@ final class ClusterDatabaseCommand extends WriteCommand {
         UsageException.refuse(
                 (isOrdinary || isStrict)
                         && (number == null || isOrdinary == isStrict || region != null || rule != null),
-                "--ordinary or --strict needs the number of a database, and no other change");
+                "give the number of a database, and only one of --ordinary, --strict, --region and --partition-by");
         UsageException.refuse(hidesKeys && !isOrdinary && !isStrict, "--hide-keys needs --ordinary or --strict");
         UsageException.refuse(isStrict && Objects.equals(number, 0), "database 0 is never the strict one");
         try (DotKv db = options.open()) {
