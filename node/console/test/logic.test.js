@@ -49,6 +49,7 @@ test("rates sum over the nodes, and leave out one that has restarted", () => {
         uptimeMillis: `${uptime}`,
         databasesSpanningSlots: [],
         databasesSpanningKeys: [],
+        hasUnchosenStrictWrites: false,
         reads: `${fast + slow}`,
         writes: "0",
         failures: "0",

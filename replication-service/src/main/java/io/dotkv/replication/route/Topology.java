@@ -84,7 +84,9 @@ public final class Topology {
         this.tokens = tokens;
         this.all = ownFirst(agreement.nodes(), replicas);
         this.byNode = new LinkedHashMap<>(replicas);
-        ReplicaClient[] numbered = new ReplicaClient[agreement.state().numbers().length()];
+        @Nullable
+        ReplicaClient[] numbered =
+                new @Nullable ReplicaClient[agreement.state().numbers().length()];
         agreement.state().members().forEach(member -> numbered[member.number()] = replicas.get(member.node()));
         this.byNumber = numbered;
         this.sets = new ReplicaSet[partitioning.partitions()];
