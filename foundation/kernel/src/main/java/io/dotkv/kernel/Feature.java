@@ -12,7 +12,10 @@ public enum Feature {
     STREAM_DELETES(9),
 
     /** An operator's choice of the strict database, which an older node would drop from the settings at its start. */
-    STRICT_CHOICE(9);
+    STRICT_CHOICE(9),
+
+    /** Programs that move their writes to the disk, and batches that have their writes in segments. */
+    SEGMENTS(9);
 
     /** The format of this build. No feature and no data folder has a later one. */
     public static final int CURRENT_FORMAT = 9;

@@ -29,6 +29,7 @@ public sealed interface Operation<R>
                 Operation.Invalid,
                 RunCommands,
                 CommitCommands,
+                SpillCommands,
                 CountCopies,
                 BatchOperation,
                 StrictOperation,

@@ -1,5 +1,9 @@
 package io.dotkv.replication.api;
 
+import io.dotkv.kernel.Dot;
+import com.google.common.collect.Iterables;
+import java.util.function.Predicate;
+import java.util.function.BiConsumer;
 import io.dotkv.commands.Command;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Key;
@@ -19,10 +23,13 @@ import org.jspecify.annotations.Nullable;
  * are a <i>part</i>, and take effect together or not at all. A node undoes its part if the program releases its latches
  * without a commit, or is gone. After a fault has made a command fail, the caller must not commit.
  *
+ * <p>The writes of an atomic program can be {@linkplain SpillCommands spilled}. This object then keeps only the first,
+ * which names the program.
+ *
  * <p>Any thread.
  */
 public final class StagedWrites {
-    /** The most writes of one commit. */
+    /** The most writes that a program has in memory. */
     public static final int MAX_ATOMIC_WRITES = 10_000;
 
     /** The most memory that they may take, including their commands and the rows that they replace. */
@@ -38,6 +45,9 @@ public final class StagedWrites {
     private final List<Write> writes = new ArrayList<>();
     private final Map<Key, NodeId> origins = new HashMap<>();
     private final boolean isAtomic;
+    private final SequencedMap<Key, Dot> lastSpilled = new LinkedHashMap<>();
+    private int spilledWrites;
+    private long spilledBytes;
     private int folded;
     private long bytes;
     private @Nullable NodeId givenUpAt;
@@ -69,6 +79,53 @@ public final class StagedWrites {
         }
         origins.put(write.command.key(), write.origin);
         bytes += write.command.sizeBytes() + write.execution.weightBytes();
+    }
+
+    /** Notes that the home has moved all writes so far to its disk. */
+    public synchronized void spilled() {
+        writes.forEach(write -> noteSpilled(write.delta().key(), write.delta()));
+        spilledWrites += writes.size() - 1;
+        spilledBytes += bytes;
+        writes.subList(1, writes.size()).clear();
+        folded = 0;
+        bytes = 0;
+    }
+
+    private void noteSpilled(Key key, Delta delta) {
+        delta.parts().forEach(part -> noteSpilled(key, part));
+        for (Dot event : delta.events()) {
+            lastSpilled.merge(key, event, (some, other) -> some.counter() > other.counter() ? some : other);
+        }
+    }
+
+    public synchronized boolean hasSpilled() {
+        return spilledBytes > 0;
+    }
+
+    /** How many writes {@link #all} and {@link #parts} lack. */
+    public synchronized int spilledWrites() {
+        return spilledWrites;
+    }
+
+    /** The memory that the spilled writes have taken. */
+    public synchronized long spilledBytes() {
+        return spilledBytes;
+    }
+
+    /** Tells the last event of each key among the spilled writes. */
+    public synchronized void forEachSpilled(BiConsumer<Key, Dot> action) {
+        lastSpilled.forEach(action);
+    }
+
+    /** Whether the keys of all writes pass a test, including those of spilled ones. */
+    public synchronized boolean areAll(Predicate<Key> test) {
+        return Iterables.all(lastSpilled.sequencedKeySet(), test::test)
+                && Iterables.all(writes, write -> test.test(write.delta().key()));
+    }
+
+    /** How many writes were made since the last spill. */
+    public synchronized int size() {
+        return writes.size() + folded - (hasSpilled() ? 1 : 0);
     }
 
     public synchronized boolean hasWritten(Key key) {
@@ -103,11 +160,11 @@ public final class StagedWrites {
 
     /** Whether the writes take less than a sixteenth of what a commit may have. */
     public synchronized boolean isSmall() {
-        return writes.size() + folded < MAX_ATOMIC_WRITES / 16 && bytes < MAX_ATOMIC_BYTES / 16;
+        return size() < MAX_ATOMIC_WRITES / 16 && bytes < MAX_ATOMIC_BYTES / 16;
     }
 
-    /** Whether the writes must be committed before the program goes on. This bounds their memory. */
+    /** Whether the writes must be spilled or committed before the program goes on. This bounds their memory. */
     public synchronized boolean isFull() {
-        return writes.size() + folded >= MAX_ATOMIC_WRITES || bytes >= MAX_ATOMIC_BYTES;
+        return size() >= MAX_ATOMIC_WRITES || bytes >= MAX_ATOMIC_BYTES;
     }
 }

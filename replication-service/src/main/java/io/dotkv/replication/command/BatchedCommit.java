@@ -110,6 +110,10 @@ final class BatchedCommit extends RunningCoordination<Runnable> {
 
     private void ask() {
         Topology topology = Objects.requireNonNull(port.topology().get());
+        if (program.lacksDeltas(topology)) {
+            undone();
+            return;
+        }
         Failure obstacle = program.begin(writes, topology);
         if (obstacle != null) {
             askAgainOr(obstacle, heldUntilNanos);
@@ -129,7 +133,7 @@ final class BatchedCommit extends RunningCoordination<Runnable> {
                                 topology.placement(),
                                 commit.holder(),
                                 ProgramId.of(writes.getFirst().delta()),
-                                writes.size(),
+                                program.writesOf(writes),
                                 epochs,
                                 receipts,
                                 commit.deadlineNanos()),
@@ -181,7 +185,7 @@ final class BatchedCommit extends RunningCoordination<Runnable> {
                                 .under(Objects.requireNonNull(port.topology().get())),
                         commit.deadlineNanos(),
                         this)
-                .send(Lists.transform(writes, write -> new PackedWrites.Write(write.delta(), "")), true)
+                .send(Lists.transform(writes, write -> new PackedWrites.Write(write.delta(), "")), !commit.staged().hasSpilled())
                 .thenAccept(copies -> homes.confirmWrite(
                         copies, others, commit.deadlineNanos(), () -> ProgramCommit.SUBJECT, this::answer));
     }

@@ -1,5 +1,6 @@
 package io.dotkv.replication.command;
 
+import io.dotkv.replication.api.SpillCommands;
 import com.google.common.collect.Lists;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
@@ -150,6 +151,10 @@ public final class CommandRequests {
 
     public CompletionStage<Result<Integer>> commit(CommitCommands commit) {
         return new ProgramCommit(commit, targetsAt(commit.level())).start(port);
+    }
+
+    public CompletionStage<Result<Boolean>> spill(SpillCommands spill) {
+        return new ProgramSpill(spill, targetsAt(spill.level())).start();
     }
 
     /**

@@ -100,6 +100,11 @@ final class PartCommit extends RunningCoordination<Runnable> {
 
     private void ask() {
         Topology topology = Objects.requireNonNull(port.topology().get());
+        if (program.lacksDeltas(topology)) {
+            program.epochEnded();
+            answer(new Result.NotApplied<>(undone("its keys have got further replicas")));
+            return;
+        }
         Failure obstacle = program.begin(writes, topology);
         if (obstacle != null) {
             askAgainOr(obstacle);
@@ -110,7 +115,7 @@ final class PartCommit extends RunningCoordination<Runnable> {
                 topology.placement(),
                 commit.holder(),
                 ProgramId.of(first.delta()),
-                writes.size(),
+                program.writesOf(writes),
                 spread.needsSecondReplica(topology),
                 commit.deadlineNanos());
         origin.callHome(call, outcome -> {
@@ -135,7 +140,7 @@ final class PartCommit extends RunningCoordination<Runnable> {
     }
 
     private void committed(long fence, ReplicaClient origin, Topology topology) {
-        if (topology.all().size() == 1) {
+        if (topology.all().size() == 1 || commit.staged().hasSpilled()) {
             answer(new Result.Done<>(1));
             return;
         }

@@ -145,6 +145,21 @@ final class ProgramCommit {
         return null;
     }
 
+    /** How many writes the node of a part must have. */
+    int writesOf(List<StagedWrites.Write> part) {
+        return part.size() + request.staged().spilledWrites();
+    }
+
+    /** Whether the replicas have changed since the program has spilled, so that a commit would need its deltas. */
+    boolean lacksDeltas(Topology topology) {
+        StagedWrites staged = request.staged();
+        return staged.hasSpilled()
+                && !ProgramSpill.needsNoDeltas(
+                        request.epochs(),
+                        targets.under(topology),
+                        () -> staged.areAll(key -> topology.isAlone(topology.partitionOf(key))));
+    }
+
     void epochEnded() {
         hasEpochEnded = true;
     }

@@ -77,6 +77,7 @@ final class BatchRecovery {
     private Term term = Term.NONE;
     private int beginnings;
     private boolean isExtended;
+    private boolean leavesBatches;
 
     /**
      * @param epoch that in which this node is the home of the partitions; none if it only decides their batches
@@ -105,6 +106,11 @@ final class BatchRecovery {
 
     Term term() {
         return term;
+    }
+
+    /** Whether the replicas are still applying the segments of a kept batch, which a later recovery has to end. */
+    boolean leavesBatches() {
+        return leavesBatches;
     }
 
     private void include(Set<PartitionId> partitions) {
@@ -224,7 +230,6 @@ final class BatchRecovery {
      */
     private CompletionStage<?> restore(int member, List<BatchId> kept) {
         Term proposed = term;
-        long deadlineNanos = calls.deadlineNanos();
         CompletableFuture<?> mayFetch = CompletableFuture.completedFuture(true);
         List<CompletableFuture<?>> restored = new ArrayList<>();
         for (BatchId id : Iterables.filter(kept, each -> !holds(member, each))) {
@@ -237,10 +242,11 @@ final class BatchRecovery {
                         } else if (!batch.get().isLarge()) {
                             isSmall.complete(true);
                         }
-                        return calls.call(
-                                member,
-                                new BatchCall.Restore(
-                                        topology.placement(), batch.get().in(proposed), deadlineNanos));
+                        return calls.copySegments(batch.get().header(), holder, member)
+                                .thenCompose(_ -> calls.call(
+                                        member,
+                                        new BatchCall.Restore(
+                                                topology.placement(), batch.get().in(proposed), calls.deadlineNanos())));
                     }));
             mayFetch = CompletableFuture.anyOf(isSmall, restored.getLast());
         }
@@ -270,16 +276,31 @@ final class BatchRecovery {
         }
         BatchCall.Replicate call = new BatchCall.Replicate(
                 topology.placement(), null, plan.kept(), List.of(), true, calls.deadlineNanos());
-        Predicate<Map<Integer, BatchCall.Ack>> areStable = acks -> haveEnough(Maps.filterValues(
-                acks, ack -> ack.applied().size() == plan.kept().size()));
-        return calls.ask(accepted.keySet(), member -> calls.call(member, call), areStable)
+        // Segments can take long to apply. A home does not wait for that, since its storage holds their keys meanwhile.
+        List<BatchId> awaited = plan.kept().stream().filter(id -> !hasSegments(id)).toList();
+        Predicate<Map<Integer, BatchCall.Ack>> suffice = acks -> areStable(awaited, acks);
+        return calls.ask(accepted.keySet(), member -> calls.call(member, call), suffice)
                 .thenCompose(acks -> {
-                    if (!areStable.test(acks)) {
+                    if (!suffice.test(acks)) {
                         return FAILED;
                     }
-                    tellStable(plan.kept());
-                    return open(accepted);
+                    List<BatchId> stable = plan.kept().stream()
+                            .filter(id -> areStable(List.of(id), acks))
+                            .toList();
+                    tellStable(stable);
+                    leavesBatches = stable.size() < plan.kept().size();
+                    return leavesBatches && opening.isEmpty() ? FAILED : open(accepted);
                 });
+    }
+
+    private boolean hasSegments(BatchId id) {
+        return promises.values().stream()
+                .flatMap(promise -> promise.held().stream())
+                .anyMatch(held -> held.header().hasSegments() && held.header().id().equals(id));
+    }
+
+    private boolean areStable(List<BatchId> ids, Map<Integer, BatchCall.Ack> acks) {
+        return haveEnough(Maps.filterValues(acks, ack -> ack.applied().containsAll(ids)));
     }
 
     private void tellStable(List<BatchId> ids) {

@@ -191,9 +191,28 @@ public final class BatchSender {
         for (int member : flight.quorum.members()) {
             if (!flight.holders.get(member) && !flight.asked.get(member)) {
                 flight.asked.set(member);
-                send(electorates.topology(), member, flight, false, nowNanos);
+                ReplicaClient replica = electorates.topology().numbered(member);
+                if (flight.batch.header().hasSegments() && replica != null && replica.isReachable()) {
+                    calls.add(() -> sendSegments(flight, member, replica));
+                } else {
+                    send(electorates.topology(), member, flight, false, nowNanos);
+                }
             }
         }
+    }
+
+    private void sendSegments(BatchFlight flight, int member, ReplicaClient replica) {
+        var _ = new SegmentCopy(flight.batch.header(), storage, replica.storage(), false, port.clock())
+                .start()
+                .thenAccept(copied -> decide(nowNanos -> {
+                    if (copied instanceof Outcome.Done && flights.containsKey(flight.batch.id())) {
+                        Electorates electorates = recoveries.electorates();
+                        flight.under(electorates);
+                        send(electorates.topology(), member, flight, false, nowNanos);
+                    } else {
+                        flight.asked.clear(member);
+                    }
+                }));
     }
 
     private void send(Topology topology, int member, @Nullable BatchFlight flight, boolean syncs, long nowNanos) {
@@ -312,10 +331,10 @@ public final class BatchSender {
         }
     }
 
-    /** A replica that has synced without applying a batch has lost it, so it is not merely slow. */
+    /** A replica that has synced without applying a batch has lost it, unless it applies segments meanwhile. */
     private void synced(BatchId id, int member) {
         BatchFlight flight = flights.get(id);
-        if (flight != null && !flight.applied.get(member)) {
+        if (flight != null && !flight.applied.get(member) && !flight.batch.header().hasSegments()) {
             flight.holders.clear(member);
         }
     }
@@ -376,7 +395,7 @@ public final class BatchSender {
     /** Whether the replicas are merely slow. */
     private boolean mayProceed(BatchFlight flight, long nowNanos) {
         Electorates electorates = recoveries.electorates();
-        return nowNanos - flight.beganNanos < CALL_NANOS
+        return nowNanos - flight.beganNanos < CALL_NANOS + flight.batch.header().segments() * PATIENCE_NANOS
                 && flight.isCommittedBy(member -> electorates.responds(member)
                         && (flight.holders.get(member)
                                 || flight.asked.get(member)

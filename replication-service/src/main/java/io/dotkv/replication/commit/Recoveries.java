@@ -241,6 +241,10 @@ final class Recoveries {
                 }
                 failedAfterNanos = Math.min(OVERDUE_NANOS, port.clock().monotonicNanos() - beganNanos);
             }
+            if (recovery.leavesBatches()) {
+                // Each further recovery would hold up the home for a moment, and could not hasten the replicas.
+                failedAfterNanos = OVERDUE_NANOS / 3;
+            }
         });
     }
 }

@@ -1,5 +1,7 @@
 package io.dotkv.replication.commit;
 
+import io.dotkv.storage.api.Storage;
+import io.dotkv.storage.api.BatchHeader;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.replication.epoch.Electorates;
@@ -61,9 +63,16 @@ final class RecoveryCalls {
     }
 
     <T> CompletionStage<Outcome<T>> call(int member, BatchCall<T> call) {
-        return Objects.requireNonNull(electorates.topology().numbered(member))
-                .storage()
-                .call(call);
+        return storageOf(member).call(call);
+    }
+
+    /** The stage completes on any thread. */
+    CompletionStage<Outcome<Boolean>> copySegments(BatchHeader batch, int from, int to) {
+        return new SegmentCopy(batch, storageOf(from), storageOf(to), true, clock).start();
+    }
+
+    private Storage storageOf(int member) {
+        return Objects.requireNonNull(electorates.topology().numbered(member)).storage();
     }
 
     /** Gives the answers by member. */

@@ -1,5 +1,6 @@
 package io.dotkv.replication.local;
 
+import io.dotkv.replication.api.SpillCommands;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.Clock;
@@ -85,6 +86,7 @@ public final class LocalClientApi implements ClientApi {
                     FeedOperation<?> _ -> Result.refused(RESERVED);
             case RunCommands commands -> layer.run(commands);
             case CommitCommands commit -> layer.commit(commit);
+            case SpillCommands spill -> layer.spill(spill);
             case CountCopies count -> layer.admin().count(count);
             case StrictOperation<?> onGroup -> strict.begin(caller, onGroup);
             case LockOperation<?> lock -> locks.begin(lock);

@@ -1,5 +1,6 @@
 package io.dotkv.replication.local;
 
+import io.dotkv.replication.api.SpillCommands;
 import io.dotkv.cluster.api.Cluster;
 import io.dotkv.cluster.api.ClusterMessages;
 import io.dotkv.cluster.api.ClusterView;
@@ -333,7 +334,11 @@ public final class LocalReplication implements Replication, AutoCloseable {
 
     /** Makes the staged changes of commands durable at as many replicas as their level needs. */
     public CompletionStage<Result<Integer>> commit(CommitCommands operation) {
-        return router.commit(operation);
+        return router.commandsOf(operation.epochs()).commit(operation);
+    }
+
+    public CompletionStage<Result<Boolean>> spill(SpillCommands operation) {
+        return router.commandsOf(operation.epochs()).spill(operation);
     }
 
     /** Reads a row, but does not count the read as a use of the key, which would delay the key's eviction. */

@@ -198,10 +198,11 @@ public final class DatabaseRouter {
         return "The command was not done: database " + databaseOf(operation) + " belongs to the region " + region;
     }
 
-    public CompletionStage<Result<Integer>> commit(CommitCommands commit) {
-        String region = commit.epochs().region().name();
+    /** The coordinator for the region in which a program runs. */
+    public CommandRequests commandsOf(ProgramEpochs program) {
+        String region = program.region().name();
         GuestRoute guest = region == null ? null : guests.get(region);
-        return (guest == null ? own : guest.commands()).commit(commit);
+        return guest == null ? own : guest.commands();
     }
 
     /** The ports with which a command lists the keys of a database. */

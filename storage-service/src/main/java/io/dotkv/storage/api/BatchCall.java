@@ -1,5 +1,6 @@
 package io.dotkv.storage.api;
 
+import io.dotkv.kernel.Bytes;
 import com.google.common.collect.ImmutableSortedSet;
 import io.dotkv.kernel.PartitionId;
 import java.util.List;
@@ -180,6 +181,28 @@ public sealed interface BatchCall<R> extends StorageCall.Timed<R> {
             List<CallReceipt> receipts,
             long deadlineNanos)
             implements BatchCall<Boolean> {}
+
+    /**
+     * Moves the writes that a program has made so far to the disk, as its next segment. They stay undoable. The answer
+     * is false if the storage lacks the room, or has undone the program.
+     *
+     * @param writes as in {@link CommitProgram}, which counts the writes of all segments too
+     * @param isBatched whether the program will end with a {@link CommitProgram}, so that other replicas need its writes
+     */
+    record SpillProgram(long holder, ProgramId program, int writes, boolean isBatched, long deadlineNanos)
+            implements BatchCall<Boolean> {}
+
+    /** Asks for some segments of a batch, from this number on. The answer is empty if the storage lacks the first. */
+    record FetchSegments(BatchId id, int first, long deadlineNanos) implements BatchCall<List<Bytes>> {}
+
+    /**
+     * Brings a replica segments of a batch, which it takes if they follow those that it has. The answer is how many it
+     * has then.
+     *
+     * @param isKept whether a recovery keeps the batch, so that the replica takes them even if their rows may not fit
+     */
+    record StoreSegments(BatchId id, int first, List<Bytes> segments, boolean isKept, long deadlineNanos)
+            implements BatchCall<Integer> {}
 
     /** Asks the home of a partition for the receipt of a call. If there is none, the home cancels the call. */
     record FindReceipt(long placement, PartitionId partition, HomeEpoch epoch, CallTicket ticket, long deadlineNanos)

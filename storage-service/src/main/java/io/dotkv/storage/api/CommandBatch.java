@@ -1,5 +1,7 @@
 package io.dotkv.storage.api;
 
+import com.google.common.collect.ImmutableSet;
+import io.dotkv.kernel.Key;
 import com.google.common.collect.ImmutableSortedMap;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
@@ -25,17 +27,61 @@ import org.jspecify.annotations.Nullable;
  * 4 bytes CRC-32C of all before
  * </pre>
  *
+ * <p>A batch with {@link Segments} begins with the byte 2, and has these fields in place of the packed writes: varint
+ * segments; bytes key and dot of the first write; varint keys, each as bytes.
+ *
  * <p>Immutable.
  */
 public final class CommandBatch {
-    private static final int VERSION = 1;
+    private static final int WITH_WRITES = 1;
+    private static final int WITH_SEGMENTS = 2;
+    private static final int KEY_BYTES = 96;
     private static final int LARGE_BYTES = 256 << 10;
 
     private final BatchHeader header;
     private final long placement;
     private final @Nullable PackedWrites writes;
+    private final @Nullable Segments segments;
     private final List<CallReceipt> receipts;
     private volatile @Nullable Bytes encoded;
+
+    /**
+     * Stands for the writes of a program that are too many for the memory. They lie on the disk in numbered segments,
+     * each a {@link PackedWrites}, and a replica holds the batch only if it has them all.
+     *
+     * @param keys all that the program has written
+     */
+    public record Segments(int count, KeyDot firstWrite, ImmutableSet<Key> keys) {
+
+        private Bytes encode() {
+            ByteWriter writer = new ByteWriter(64 + 16 * keys.size());
+            writer.writeVarint(count);
+            writer.writeBytes(firstWrite.key().bytes());
+            Encoding.writeDot(writer, firstWrite.dot());
+            writer.writeVarint(keys.size());
+            keys.forEach(key -> writer.writeBytes(key.bytes()));
+            return Bytes.wrap(writer.toByteArray());
+        }
+
+        private static Segments decode(Bytes encoded) throws MalformedException {
+            ByteReader reader = new ByteReader(encoded.array());
+            try {
+                int count = reader.readSize(Integer.MAX_VALUE);
+                KeyDot firstWrite = new KeyDot(new Key(reader.readBytes()), Encoding.readDot(reader));
+                ImmutableSet.Builder<Key> keys = ImmutableSet.builder();
+                for (int left = reader.readSize(reader.remaining()); left > 0; left--) {
+                    keys.add(new Key(reader.readBytes()));
+                }
+                reader.expectEnd();
+                if (count == 0) {
+                    throw new MalformedException("a batch has no segment");
+                }
+                return new Segments(count, firstWrite, keys.build());
+            } catch (IllegalArgumentException e) {
+                throw new MalformedException(String.valueOf(e.getMessage()));
+            }
+        }
+    }
 
     /** @param placement the version of the layout whose rules give the partitions of the writes */
     public CommandBatch(
@@ -44,8 +90,32 @@ public final class CommandBatch {
             long placement,
             @Nullable PackedWrites writes,
             List<CallReceipt> receipts) {
-        this.header = new BatchHeader(
-                id, terms, writes == null ? null : KeyDot.of(writes.first().delta()));
+        this(
+                new BatchHeader(id, terms, writes == null ? null : KeyDot.of(writes.first().delta())),
+                placement,
+                writes,
+                null,
+                receipts);
+    }
+
+    public static CommandBatch of(
+            BatchId id,
+            ImmutableSortedMap<PartitionId, Term> terms,
+            long placement,
+            Segments segments,
+            List<CallReceipt> receipts) {
+        return new CommandBatch(
+                new BatchHeader(id, terms, segments.firstWrite, segments.count), placement, null, segments, receipts);
+    }
+
+    private CommandBatch(
+            BatchHeader header,
+            long placement,
+            @Nullable PackedWrites writes,
+            @Nullable Segments segments,
+            List<CallReceipt> receipts) {
+        this.header = header;
+        this.segments = segments;
         this.placement = placement;
         this.writes = writes;
         this.receipts = List.copyOf(receipts);
@@ -63,6 +133,12 @@ public final class CommandBatch {
         return placement;
     }
 
+    /** The keys whose writes are in segments. */
+    public ImmutableSet<Key> keysOfSegments() {
+        return segments == null ? ImmutableSet.of() : segments.keys;
+    }
+
+    /** The writes in the record itself. */
     public List<PackedWrites.Write> writes() {
         return writes == null ? List.of() : writes.all();
     }
@@ -73,27 +149,28 @@ public final class CommandBatch {
 
     /** The batch as a recovery proposes it again. */
     public CommandBatch in(Term term) {
-        return new CommandBatch(id(), header.in(term).terms(), placement, writes, receipts);
+        return new CommandBatch(header.in(term), placement, writes, segments, receipts);
     }
 
     /** About how much memory the batch holds, with its encoded form. */
     public long weightBytes() {
-        return encode().length() + (writes == null ? 0 : writes.weightBytes());
+        long keyBytes = segments == null ? 0 : encode().length() + (long) KEY_BYTES * segments.keys.size();
+        return encode().length() + keyBytes + (writes == null ? 0 : writes.weightBytes());
     }
 
     /**
      * Whether holding the batch for a further moment would cost more than the messages and syncs that end it at once.
      */
     public boolean isLarge() {
-        return encode().length() > LARGE_BYTES;
+        return segments != null || encode().length() > LARGE_BYTES;
     }
 
     public Bytes encode() {
         Bytes known = encoded;
         if (known == null) {
-            Bytes packed = writes == null ? Bytes.EMPTY : new PackedWrites(writes.all()).encode();
+            Bytes packed = segments != null ? segments.encode() : writes == null ? Bytes.EMPTY : new PackedWrites(writes.all()).encode();
             ByteWriter writer = new ByteWriter(32 + 4 * header.terms().size());
-            writer.writeByte(VERSION);
+            writer.writeByte(segments == null ? WITH_WRITES : WITH_SEGMENTS);
             Encoding.writeDot(writer, new Dot(id().origin(), id().number()));
             writer.writeVarint(placement);
             writer.writeVarint(header.terms().size());
@@ -122,7 +199,8 @@ public final class CommandBatch {
 
     public static CommandBatch decode(Bytes encoded) throws MalformedException {
         ByteReader reader = ByteReader.checked(encoded.array());
-        if (reader.readByte() != VERSION) {
+        int form = reader.readByte();
+        if (form != WITH_WRITES && form != WITH_SEGMENTS) {
             throw new MalformedException("a batch has an unknown version");
         }
         Dot id = Encoding.readDot(reader);
@@ -140,12 +218,11 @@ public final class CommandBatch {
             receipts.add(CallReceipt.readFrom(reader));
         }
         reader.expectEnd();
-        CommandBatch batch = new CommandBatch(
-                new BatchId(id.actor(), id.counter()),
-                ImmutableSortedMap.copyOfSorted(terms),
-                placement,
-                packed.isEmpty() ? null : PackedWrites.decode(packed),
-                receipts);
+        BatchId name = new BatchId(id.actor(), id.counter());
+        ImmutableSortedMap<PartitionId, Term> all = ImmutableSortedMap.copyOfSorted(terms);
+        CommandBatch batch = form == WITH_SEGMENTS
+                ? of(name, all, placement, Segments.decode(packed), receipts)
+                : new CommandBatch(name, all, placement, packed.isEmpty() ? null : PackedWrites.decode(packed), receipts);
         batch.encoded = encoded;
         return batch;
     }

@@ -1,5 +1,8 @@
 package io.dotkv.storage.commit;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.PackedWrites;
@@ -20,13 +23,16 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the rows of a committed batch, all in one write of the engine. That write needs no sync, because the record of
- * the batch stays until it is stable.
+ * Writes the rows of a committed batch in one write of the engine, or in one for each of its segments. That needs no
+ * sync, because the record of the batch stays until it is stable.
  */
 final class ApplyTask implements Task {
+    private static final Logger LOG = LoggerFactory.getLogger(ApplyTask.class);
+
     private final BatchPorts ports;
     private final HeldBatch held;
     private final Set<Shard> shards = new LinkedHashSet<>();
+    private int segment;
     private boolean isStaged;
     private boolean isWhole = true;
 
@@ -62,6 +68,11 @@ final class ApplyTask implements Task {
     }
 
     @Override
+    public boolean isLong() {
+        return held.isAppliedBySegments();
+    }
+
+    @Override
     public boolean awaitsWrite() {
         return isStaged;
     }
@@ -69,13 +80,13 @@ final class ApplyTask implements Task {
     @Override
     public @Nullable Replica stage() {
         StorageState state = ports.state();
-        List<PackedWrites.Write> writes = held.batch.writes();
         Withdrawal withdrawal = held.withdrawal;
         if (held.own != null && withdrawal == null) {
             held.own.keepRows();
             isStaged = true;
             return null;
         }
+        List<PackedWrites.Write> writes = nextWrites();
         List<StorageState.@Nullable Found> places = new ArrayList<>(writes.size());
         for (PackedWrites.Write write : writes) {
             StorageState.Found found = placeOf(state, write.delta().key());
@@ -106,6 +117,18 @@ final class ApplyTask implements Task {
         return null;
     }
 
+    private List<PackedWrites.Write> nextWrites() {
+        try {
+            return held.isAppliedBySegments()
+                    ? ports.held().segments().writesOf(held.batch.id(), segment)
+                    : held.batch.writes();
+        } catch (MalformedException | DamagedDataException e) {
+            LOG.warn("A segment of a large batch is damaged, so pulls have to bring its writes: {}", e.getMessage());
+            isWhole = false;
+            return List.of();
+        }
+    }
+
     /** Null if the storage has no replica of the key, or the key may be in another partition by now. */
     private StorageState.@Nullable Found placeOf(StorageState state, Key key) {
         PartitionId partition = state.partitionOf(key);
@@ -134,6 +157,11 @@ final class ApplyTask implements Task {
 
     @Override
     public void durable() {
+        if (held.isAppliedBySegments() && ++segment < held.batch.header().segments()) {
+            isStaged = false;
+            submit();
+            return;
+        }
         if (held.own != null) {
             held.own.programs().forEach(ports.programs()::committed);
         }

@@ -69,7 +69,7 @@ public final class BatchCalls {
                                 state,
                                 shard -> take(
                                         it.placement(),
-                                        it.batch().header().partitions(),
+                                        it.batch(),
                                         () -> held.restore(it.batch(), shard)))
                         .whenComplete((_, _) -> held.stored(it.batch().id())));
             case BatchCall.Accept it ->
@@ -103,6 +103,9 @@ public final class BatchCalls {
             }
             case BatchCall.CommitProgram it -> it.answeredBy(home.commit(state, it));
             case BatchCall.FindReceipt it -> it.answeredBy(home.find(state, it));
+            case BatchCall.SpillProgram it -> it.answeredBy(SpillTask.start(home, state, it));
+            case BatchCall.FetchSegments _, BatchCall.StoreSegments _ ->
+                throw new IllegalArgumentException("segments are copied on the reader threads");
         };
     }
 
@@ -195,7 +198,7 @@ public final class BatchCalls {
                         return Outcome.refused(state.retired());
                     }
                     return held.hasRoom()
-                            ? take(placement, batch.header().partitions(), () -> held.hold(batch, null, shard))
+                            ? take(placement, batch, () -> held.hold(batch, null, shard))
                             : Outcome.refused(state.refuseHere(
                                     Refusal.Reason.OVERLOADED, "batches of commands hold too much memory"));
                 })
@@ -214,6 +217,12 @@ public final class BatchCalls {
                 < agreed.of(origin.node())
                         .map(pending -> pending.first().boot())
                         .orElse(agreed.floorOf(origin.node()));
+    }
+
+    private Outcome<Boolean> take(long placement, CommandBatch batch, BooleanSupplier step) {
+        return held.keepSegments(batch.header())
+                ? take(placement, batch.header().partitions(), step)
+                : Outcome.refused(ports.state().refuseHere(Refusal.Reason.OVERLOADED, "segments of a batch are missing"));
     }
 
     private Outcome<Boolean> take(long placement, Collection<PartitionId> partitions, BooleanSupplier step) {

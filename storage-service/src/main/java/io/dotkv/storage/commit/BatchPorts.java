@@ -1,5 +1,11 @@
 package io.dotkv.storage.commit;
 
+import io.dotkv.kernel.Delta;
+import io.dotkv.storage.replica.store.NotServedException;
+import io.dotkv.storage.api.engine.DamagedDataException;
+import io.dotkv.kernel.Key;
+import io.dotkv.storage.program.StagedProgram;
+import java.util.function.BiConsumer;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.ports.Scheduler;
@@ -27,6 +33,26 @@ public record BatchPorts(
 
     StorageState state() {
         return Objects.requireNonNull(states.get());
+    }
+
+    /** Stages the net edit of each open key of a program, and tells its delta. Returns false if one cannot be staged. */
+    boolean sealKeys(StagedProgram program, BiConsumer<Replica, Delta> onWrite) {
+        try {
+            program.replicas().forEach((replica, shard) -> {
+                for (Key key : program.openKeysAt(replica).keys()) {
+                    Delta delta = programs.sealKey(program, key, replica, shard);
+                    if (delta != null) {
+                        onWrite.accept(replica, delta);
+                    }
+                }
+            });
+            return true;
+        } catch (NotServedException e) {
+            e.damaged().ifPresent(quarantine::note);
+            return false;
+        } catch (DamagedDataException e) {
+            return false;
+        }
     }
 
     /** The highest fence among the replicas of some partitions. */

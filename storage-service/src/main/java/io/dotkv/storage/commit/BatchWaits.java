@@ -54,9 +54,9 @@ public final class BatchWaits {
         this.held = ports.held();
     }
 
-    /** Runs a read when it sees all acknowledged writes of the rows that pass a test. Refuses it at its deadline. */
+    /** Runs a read when it sees all acknowledged writes of its rows. Refuses it at its deadline. */
     public <T> CompletionStage<Outcome<T>> read(
-            Predicate<Key> rows, long deadlineNanos, Supplier<CompletionStage<Outcome<T>>> read) {
+            ReadRows rows, long deadlineNanos, Supplier<CompletionStage<Outcome<T>>> read) {
         List<HeldBatch> hidden = hiding(rows);
         if (hidden.isEmpty()) {
             return read.get();
@@ -71,10 +71,10 @@ public final class BatchWaits {
     }
 
     /**
-     * As {@link #read(Predicate, long, Supplier)}, but a read that may be stale runs after a brief wait in any case.
+     * As {@link #read(ReadRows, long, Supplier)}, but a read that may be stale runs after a brief wait in any case.
      */
     public <T> CompletionStage<Outcome<T>> read(
-            Predicate<Key> rows, boolean mayBeStale, long deadlineNanos, Supplier<CompletionStage<Outcome<T>>> read) {
+            ReadRows rows, boolean mayBeStale, long deadlineNanos, Supplier<CompletionStage<Outcome<T>>> read) {
         if (!mayBeStale) {
             return read(rows, deadlineNanos, read);
         }
@@ -90,20 +90,22 @@ public final class BatchWaits {
     }
 
     /** Null if no held batch writes such a row. Otherwise the stage completes when they are applied, or soon. */
-    public @Nullable CompletionStage<?> briefly(Predicate<Key> rows) {
+    public @Nullable CompletionStage<?> briefly(ReadRows rows) {
         List<HeldBatch> hidden = hiding(rows);
         return hidden.isEmpty() ? null : await(Lists.transform(hidden, each -> each.visible), BRIEF_NANOS);
     }
 
-    private List<HeldBatch> hiding(Predicate<Key> rows) {
+    private List<HeldBatch> hiding(ReadRows rows) {
         return held.which(each -> each.isHidden()
                 && ports.states().get() != null
-                && Iterables.any(each.batch.writes(), write -> hides(write.delta(), rows)));
+                && (each.batch.header().hasSegments()
+                        ? rows.mayBeOf(each.batch.keysOfSegments())
+                        : Iterables.any(each.batch.writes(), write -> hides(write.delta(), rows))));
     }
 
     /** A pull, or an earlier process, may have applied the write. */
-    private boolean hides(Delta write, Predicate<Key> rows) {
-        if (rows.test(write.key())) {
+    private boolean hides(Delta write, ReadRows rows) {
+        if (rows.includes(write.key())) {
             StorageState state = ports.state();
             Replica replica = state.replicaOf(state.partitionOf(write.key()));
             if (replica != null

@@ -40,6 +40,7 @@ final class HeldBatch {
     /** Whether the only attempt to apply an own batch has failed. Pulls then bring its rows. */
     boolean hasFailed;
 
+    volatile boolean isRemoved;
     boolean isLoaded;
     boolean isStored;
     boolean isStable;
@@ -72,6 +73,11 @@ final class HeldBatch {
     /** Whether the batch waits for this storage, and not for its home. */
     boolean isInWork() {
         return (own == null && !isLoaded && !isStored) || (applying != null && !applying.isDone());
+    }
+
+    /** Whether its rows are written in many steps. */
+    boolean isAppliedBySegments() {
+        return own == null && batch.header().hasSegments();
     }
 
     boolean uses(PartitionId partition) {

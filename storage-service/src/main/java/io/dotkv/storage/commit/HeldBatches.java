@@ -1,5 +1,9 @@
 package io.dotkv.storage.commit;
 
+import io.dotkv.storage.api.BatchHeader;
+import io.dotkv.kernel.Key;
+import io.dotkv.storage.hold.Blocker;
+import java.util.concurrent.CopyOnWriteArrayList;
 import com.google.common.collect.Iterables;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
@@ -57,6 +61,11 @@ public final class HeldBatches {
     private final List<RecordSlots> batchRecords;
     private final int shards;
     private final RecordSlots termRecords;
+    private final SegmentStore segments;
+
+    /** The committed batches of other homes whose segments are not all applied. */
+    private final List<HeldBatch> partlyApplied = new CopyOnWriteArrayList<>();
+
     private final Clock clock;
     private final Scheduler timer;
     private volatile boolean isEmpty = true;
@@ -76,6 +85,7 @@ public final class HeldBatches {
                 .mapToObj(shard -> new RecordSlots(engine, engineHealth, RebuildKeys.kindOfShard(shard)))
                 .toList();
         this.termRecords = new RecordSlots(engine, engineHealth, TERM_RECORDS);
+        this.segments = new SegmentStore(engine, engineHealth, timer);
         this.clock = clock;
         this.timer = timer;
     }
@@ -89,6 +99,7 @@ public final class HeldBatches {
                     new TermState(Term.readFrom(reader), Term.readFrom(reader)),
                     new Storing(null));
         });
+        isWhole &= segments.start();
         for (RecordSlots slots : batchRecords) {
             isWhole &= slots.load(
                     "a batch of commands",
@@ -98,10 +109,10 @@ public final class HeldBatches {
         return isWhole;
     }
 
-    /** An obsolete record can have the same batch in an earlier term. */
+    /** An obsolete record can have the same batch in an earlier term, or have outlived its segments. */
     private void load(HeldBatch found) {
         HeldBatch twin = byId.get(found.batch.id());
-        if (twin != null && !firstTerm(found.batch).isAfter(firstTerm(twin.batch))) {
+        if (!keepSegments(found.batch.header()) || (twin != null && !firstTerm(found.batch).isAfter(firstTerm(twin.batch)))) {
             found.slots.release(found.slot);
             return;
         } else if (twin != null) {
@@ -110,6 +121,32 @@ public final class HeldBatches {
         found.isLoaded = true;
         acceptor.load(found.batch.header());
         add(found);
+    }
+
+    SegmentStore segments() {
+        return segments;
+    }
+
+    /** Whether all segments of a batch are here. They then stay long enough for the caller to hold it. */
+    synchronized boolean keepSegments(BatchHeader batch) {
+        return !batch.hasSegments() || byId.containsKey(batch.id()) || segments.keep(batch.id(), batch.segments());
+    }
+
+    /** What a command waits for because only some segments with writes of its key may be applied; otherwise null. */
+    public @Nullable Blocker applierOf(Key key) {
+        if (partlyApplied.isEmpty()) {
+            return null;
+        }
+        for (HeldBatch held : partlyApplied) {
+            if (held.batch.keysOfSegments().contains(key)) {
+                return task -> {
+                    CompletableFuture<Boolean> due = new CompletableFuture<>();
+                    timer.schedule(() -> due.complete(true), TICK_NANOS);
+                    var _ = CompletableFuture.anyOf(held.visible, due).thenRunAsync(task, timer::execute);
+                };
+            }
+        }
+        return null;
     }
 
     private static Term firstTerm(CommandBatch batch) {
@@ -148,7 +185,7 @@ public final class HeldBatches {
 
     private void outdate(HeldBatch held) {
         acceptor.forget(held.batch.id());
-        if (held.applying != null || held.batch.writes().isEmpty()) {
+        if (held.applying != null || held.batch.header().firstWrite() == null) {
             end(held);
         } else {
             held.gone.complete(true);
@@ -167,6 +204,9 @@ public final class HeldBatches {
 
     private void add(HeldBatch held) {
         byId.put(held.batch.id(), held);
+        if (held.batch.header().hasSegments()) {
+            segments.keepWhile(held.batch.id(), () -> !held.isRemoved);
+        }
         bytes.addAndGet(held.bytes);
         isEmpty = false;
         tickLater();
@@ -184,6 +224,7 @@ public final class HeldBatches {
         if (byId.remove(held.batch.id(), held)) {
             acceptor.forget(held.batch.id());
             held.slots.release(held.slot);
+            held.isRemoved = true;
             if (held.batch.isLarge() && !isClosed) {
                 // Otherwise a checkpoint would write the obsolete record once more.
                 timer.execute(held.slots::deleteObsolete);
@@ -302,6 +343,10 @@ public final class HeldBatches {
                 held.applying = new CompletableFuture<>();
                 held.batch.receipts().forEach(receipts::add);
                 due.add(held);
+                if (held.isAppliedBySegments() && !partlyApplied.contains(held)) {
+                    partlyApplied.add(held);
+                    var _ = held.visible.thenRun(() -> partlyApplied.remove(held));
+                }
             }
         }
         for (BatchId id : stable) {
@@ -325,7 +370,10 @@ public final class HeldBatches {
             } else {
                 held.hasFailed = true;
             }
-            if (held.isStable) {
+            if (held.isStable && !isWritten && held.isAppliedBySegments()) {
+                // No recovery has waited for it, so a home here relies on the wait for its keys.
+                outdate(held);
+            } else if (held.isStable) {
                 remove(held);
             }
         }
@@ -335,11 +383,11 @@ public final class HeldBatches {
         attempt.complete(isWritten);
     }
 
-    /** Completes when the present attempts to apply these batches have ended. */
+    /** Completes when the present attempts to apply these batches have ended, except those that take many steps. */
     synchronized CompletableFuture<Void> afterApplying(List<BatchId> ids) {
         return CompletableFuture.allOf(ids.stream()
                 .map(byId::get)
-                .flatMap(held -> Stream.ofNullable(held == null ? null : held.applying))
+                .flatMap(held -> Stream.ofNullable(held == null || held.isAppliedBySegments() ? null : held.applying))
                 .toArray(CompletableFuture<?>[]::new));
     }
 
@@ -354,6 +402,7 @@ public final class HeldBatches {
     synchronized List<HeldBatch> takeInTheWay(Function<List<StagedProgram>, Withdrawal> withdrawalOf) {
         List<HeldBatch> found = which(held -> held.isTentative()
                 && held.withdrawal == null
+                && !held.batch.header().hasSegments()
                 && clock.monotonicNanos() - held.takenNanos > IN_THE_WAY_NANOS
                 && Iterables.any(Objects.requireNonNull(held.own).programs(), StagedProgram::isInTheWay));
         found.forEach(held -> held.withdrawal =
@@ -438,6 +487,7 @@ public final class HeldBatches {
         synchronized (this) {
             isClosed = true;
         }
+        segments.close();
         for (HeldBatch held : which(_ -> true)) {
             held.visible.complete(false);
             held.gone.complete(false);

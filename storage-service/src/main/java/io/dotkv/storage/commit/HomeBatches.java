@@ -210,9 +210,14 @@ public final class HomeBatches {
                     : refused(state.recovers());
         } else if (!ports.programs().seal(program, call.program(), call.writes())) {
             return CompletableFuture.completedFuture(Outcome.done(false));
+        } else if (program.segments() > 0
+                && (program.batch() == null || !SpillTask.spill(this, program, call.program(), true))) {
+            ports.programs().undoSealed(program);
+            return CompletableFuture.completedFuture(Outcome.done(false));
         }
         List<Integer> peers = state.peersOf(used.getFirst().partition());
         boolean mayShare = program.heldBytes() < SHARING_BYTES
+ && program.segments() == 0
                 && Iterables.all(used, replica -> peers.equals(state.peersOf(replica.partition())));
         TentativeBatch batch = batchFor(shard, mayShare ? peers : null);
         used.forEach(batch::uses);

@@ -1,5 +1,9 @@
 package io.dotkv.storage.commit;
 
+import com.google.common.collect.ImmutableSet;
+import io.dotkv.storage.api.ProgramId;
+import io.dotkv.storage.api.KeyDot;
+import io.dotkv.storage.api.BatchId;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Iterables;
 import io.dotkv.kernel.Delta;
@@ -149,15 +153,10 @@ public final class TentativeBatch implements Task {
     public @Nullable Replica stage() {
         BatchPorts ports = home.ports();
         for (StagedProgram program : programs) {
-            program.replicas().forEach((replica, itsShard) -> sealKeys(program, replica, itsShard));
+            isSpoiled |= !ports.sealKeys(program, (replica, delta) -> add(replica, delta, "", () -> {}));
         }
         if (!isSpoiled && !callers.isEmpty()) {
-            CommandBatch batch = new CommandBatch(
-                    home.nextId(),
-                    ImmutableSortedMap.copyOfSorted(terms),
-                    ports.state().placement(),
-                    writes.isEmpty() ? null : PackedWrites.joining(writes),
-                    receipts);
+            CommandBatch batch = seal();
             // Encoded here, so that the lock is not held for it.
             var _ = batch.encode();
             written = ports.held().written();
@@ -169,20 +168,19 @@ public final class TentativeBatch implements Task {
         return null;
     }
 
-    private void sealKeys(StagedProgram program, Replica replica, Shard itsShard) {
-        try {
-            for (Key key : program.openKeysAt(replica).keys()) {
-                Delta delta = home.ports().programs().sealKey(program, key, replica, itsShard);
-                if (delta != null) {
-                    add(replica, delta, "", () -> {});
-                }
-            }
-        } catch (NotServedException e) {
-            e.damaged().ifPresent(home.ports().quarantine()::note);
-            spoil();
-        } catch (DamagedDataException e) {
-            spoil();
+    private CommandBatch seal() {
+        ImmutableSortedMap<PartitionId, Term> all = ImmutableSortedMap.copyOfSorted(terms);
+        long placement = home.ports().state().placement();
+        StagedProgram last = programs.getLast();
+        BatchId ofSegments = last.batch();
+        if (ofSegments == null) {
+            return new CommandBatch(
+                    home.nextId(), all, placement, writes.isEmpty() ? null : PackedWrites.joining(writes), receipts);
         }
+        ProgramId name = Objects.requireNonNull(last.spilledAs());
+        CommandBatch.Segments segments = new CommandBatch.Segments(
+                last.segments(), new KeyDot(name.key(), name.event()), ImmutableSet.copyOf(last.keys()));
+        return CommandBatch.of(ofSegments, all, placement, segments, receipts);
     }
 
     @Override

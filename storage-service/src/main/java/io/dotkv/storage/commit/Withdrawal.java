@@ -33,7 +33,12 @@ final class Withdrawal {
         this.programs = programs;
     }
 
+    /** Only the last program of a batch can have segments. */
     void begin(Actor own) {
+        ports.programs().restoreSegments(programs.getLast(), () -> withdrawAll(own));
+    }
+
+    private void withdrawAll(Actor own) {
         var _ = inTask(() -> programs.forEach(program -> withdraw(program, own)))
                 .thenAccept(outcome -> {
                     if (outcome instanceof Outcome.Done) {

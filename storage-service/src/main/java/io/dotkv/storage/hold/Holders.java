@@ -1,5 +1,6 @@
 package io.dotkv.storage.hold;
 
+import java.util.function.Function;
 import io.dotkv.commands.Command;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.ElementRows;
@@ -7,12 +8,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers whether an access to a key may go on, or what it waits for. Three kinds of holders can be in its way:
+ * Answers whether an access to a key may go on, or what it waits for. Four kinds of holders can be in its way:
  *
  * <ul>
  *   <li>a <i>latch</i> of another script or transaction;
  *   <li>an <i>undecided</i> atomic program, which has written the key and may still be undone;
- *   <li>an <i>unreplicated</i> atomic program, which is committed, but which no second replica is known to have.
+ *   <li>an <i>unreplicated</i> atomic program, which is committed, but which no second replica is known to have;
+ *   <li>a committed batch of another home that is <i>partly applied</i>, because it has segments.
  * </ul>
  *
  * <p>In the table, the rows in capitals are the constants of {@link Access}. An <i>undoable write</i> is a writing
@@ -20,19 +22,19 @@ import org.jspecify.annotations.Nullable;
  * {@link #mayExpire}.
  *
  * <pre>
- *                     latch     undecided  unreplicated
- * reading command     waits     waits(1)   goes
- * writing command     waits     waits      waits
- * undoable write      waits     waits(1)   waits
- * QUICK_READ          waits     waits      goes
- * EVICTION            waits     waits      waits
- * PUT                 goes      waits(4)   waits
- * UPDATE              goes      waits      waits
- * DELTA               goes      waits      goes
- * FAR_DELTA           waits(2)  waits      goes
- * EXPORT              goes      waits(3)   waits(3)
- * rewrite by a sweep  goes      waits      goes
- * expiry              waits     waits      goes
+ *                     latch     undecided  unreplicated  partly applied
+ * reading command     waits     waits(1)   goes          waits
+ * writing command     waits     waits      waits         waits
+ * undoable write      waits     waits(1)   waits         waits
+ * QUICK_READ          waits     waits      goes          waits
+ * EVICTION            waits     waits      waits         waits
+ * PUT                 goes      waits(4)   waits         goes
+ * UPDATE              goes      waits      waits         goes
+ * DELTA               goes      waits      goes          goes
+ * FAR_DELTA           waits(2)  waits      goes          goes
+ * EXPORT              goes      waits(3)   waits(3)      goes
+ * rewrite by a sweep  goes      waits      goes          goes
+ * expiry              waits     waits      goes          goes
  *
  * (1) unless the command belongs to that program, and the program still takes writes
  * (2) once the holder of the latch has run a command on the key
@@ -47,6 +49,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Holders {
     private final Programs programs;
+    private Function<Key, @Nullable Blocker> partlyApplied = _ -> null;
 
     /** An access that is no command in the queue of a shard. */
     public enum Access {
@@ -109,13 +112,18 @@ public final class Holders {
         this.programs = programs;
     }
 
+    /** Sets who knows the keys of partly applied batches. Call this before the first access. */
+    public void awaitBatches(Function<Key, @Nullable Blocker> applierOf) {
+        partlyApplied = applierOf;
+    }
+
     /** What an access to a row has to wait for; null if it may go on. */
     public @Nullable Blocker blocker(Holds holds, Key row, Access access) {
         Program program = programs.writerOf(row);
         Program undecided = program != null && program.isUndecided() ? program : null;
         return switch (access) {
-            case QUICK_READ -> undecided != null ? undecided : latchOf(holds, row);
-            case EVICTION -> program != null ? program : latchOf(holds, row);
+            case QUICK_READ -> undecided != null ? undecided : latchOrBatchOf(holds, row);
+            case EVICTION -> program != null ? program : latchOrBatchOf(holds, row);
             case PUT ->
                 program == null || (program.givesWay() && !program.addsTo(row)) ? null : program.beforeNextBatch(holds);
             case UPDATE -> program == null ? null : program.beforeNextBatch(holds);
@@ -128,8 +136,8 @@ public final class Holders {
         };
     }
 
-    private static @Nullable Blocker latchOf(Holds holds, Key key) {
-        return holds.latches().isHeld(key) ? holds.latches().blocker(key, 0) : null;
+    private @Nullable Blocker latchOrBatchOf(Holds holds, Key key) {
+        return holds.latches().isHeld(key) ? holds.latches().blocker(key, 0) : partlyApplied.apply(key);
     }
 
     /**
@@ -149,9 +157,9 @@ public final class Holders {
         }
         Program program = programs.writerOf(key);
         if (program == null || ((isUndoable || !command.writes()) && program.isOpenFor(holder))) {
-            return null;
+            return partlyApplied.apply(key);
         }
-        return command.writes() || program.isUndecided() ? program : null;
+        return command.writes() || program.isUndecided() ? program : partlyApplied.apply(key);
     }
 
     /** The same for a command that may join this open batch. */

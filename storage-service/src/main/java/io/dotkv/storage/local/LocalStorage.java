@@ -1,5 +1,7 @@
 package io.dotkv.storage.local;
 
+import io.dotkv.storage.commit.SegmentCalls;
+import io.dotkv.storage.commit.ReadRows;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import io.dotkv.commands.Command;
@@ -110,6 +112,7 @@ public final class LocalStorage implements Storage {
     private final CommandCalls commands;
     private final BatchCalls batches;
     private final BatchWaits waits;
+    private final SegmentCalls segments;
     private final Quarantine quarantine = new Quarantine();
     private final ChangeSignal signal = new ChangeSignal();
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -168,6 +171,8 @@ public final class LocalStorage implements Storage {
                 environment.workers().timer());
         this.batches = new BatchCalls(ofBatches);
         this.waits = new BatchWaits(ofBatches);
+        this.segments = new SegmentCalls(held);
+        programs.holders().awaitBatches(held::applierOf);
         opener.onOpen(replica -> {
             replica.maintenance()
                     .awaitBatches(
@@ -214,6 +219,8 @@ public final class LocalStorage implements Storage {
                 rowReaders.readAhead(present, it.delta());
                 yield it.answeredBy(unlessClosed(state -> writes.apply(state, it)));
             }
+            case BatchCall.FetchSegments it -> it.answeredBy(byReader(state -> segments.fetch(state, it)));
+            case BatchCall.StoreSegments it -> it.answeredBy(byReader(state -> segments.store(state, it, caches::wrote)));
             case BatchCall<R> it -> {
                 if (it instanceof BatchCall.Replicate replicate && replicate.batch() != null) {
                     expect(present, replicate.batch().writes());
@@ -257,7 +264,7 @@ public final class LocalStorage implements Storage {
             case Requests.Changes it -> it.answeredBy(changes(it));
             case Requests.Scan it ->
                 it.answeredBy(waits.read(
-                        row -> it.placement() != 0 && row.bytes().startsWith(it.prefix()),
+                        it.placement() == 0 ? ReadRows.NONE : new ReadRows.Prefixed(it.prefix()),
                         it.mayBeStale(),
                         it.deadlineNanos(),
                         () -> answer(state -> snapshotReads.scan(state, it, exportCheck(state)))));
@@ -271,7 +278,7 @@ public final class LocalStorage implements Storage {
             case Requests.Damaged it -> it.answeredBy(done(quarantine.first(DAMAGED_AT_ONCE)));
             case Requests.FindWrite it ->
                 it.answeredBy(waits.read(
-                        it.key()::equals,
+                        new ReadRows.Single(it.key()),
                         it.deadlineNanos(),
                         () -> unlessClosed(state -> writes.find(state, it, rowReaders.fetches()))));
             case Requests.Mend it -> it.answeredBy(unlessClosed(state -> writes.mend(state, it)));
@@ -303,8 +310,7 @@ public final class LocalStorage implements Storage {
     private CompletionStage<Outcome<List<Execution>>> execute(Requests.Execute call) {
         CompletionStage<?> wait =
                 call.mode().epoch().isNone() && call.requests().getFirst() instanceof Command
-                        ? waits.briefly(row -> Iterables.any(
-                                call.requests(), each -> each.key().equals(row)))
+                        ? waits.briefly(new ReadRows.OfCommands(call.requests()))
                         : null;
         return after(wait, () -> unlessClosed(state -> commands.call(state, call, rowReaders.ofCommands())));
     }
@@ -360,7 +366,7 @@ public final class LocalStorage implements Storage {
     private CompletionStage<Outcome<Row>> read(Requests.Read request) {
         copies.request();
         return waits.read(
-                request.key()::equals,
+                new ReadRows.Single(request.key()),
                 request.mayBeStale(),
                 request.deadlineNanos(),
                 () -> answer(state -> rowReads.read(state, request)));
@@ -369,7 +375,7 @@ public final class LocalStorage implements Storage {
     @Override
     public void mutate(Requests.Mutate request, MutationListener listener) {
         copies.request();
-        CompletionStage<?> wait = waits.briefly(request.key()::equals);
+        CompletionStage<?> wait = waits.briefly(new ReadRows.Single(request.key()));
         if (wait == null) {
             begin(request, listener);
         } else {

@@ -1,5 +1,7 @@
 package io.dotkv.storage.program;
 
+import java.util.Objects;
+import io.dotkv.storage.api.BatchId;
 import com.google.common.collect.Iterables;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Key;
@@ -40,6 +42,9 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
      */
     private static final long FOLDING_BYTES = 2 << 20;
 
+    /** The memory of a key in the tables of programs, without its name. */
+    private static final int KEY_BYTES = 96;
+
     private final long holder;
     private final List<PackedWrites.Write> writes = new ArrayList<>();
     private final Set<Key> keys = new LinkedHashSet<>();
@@ -57,6 +62,18 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
 
     /** How many of the writes are seals of open keys, which the coordinator does not know. */
     private int seals;
+
+    /** How many segments have the writes that have left the memory. */
+    private int segments;
+
+    private int spilledWrites;
+    private long keyBytes;
+
+    /** What the first spill has called the program. */
+    private @Nullable ProgramId spilledAs;
+
+    /** The batch under which the writes of the segments are stored; null if no other replica needs them. */
+    private @Nullable BatchId batch;
 
     private @Nullable Long withoutTermSinceNanos;
     private ProgramRecords.@Nullable Stored record;
@@ -165,11 +182,43 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
 
     /** @param delta null if the write is folded, or has failed after it had changed rows */
     synchronized void wrote(Key key, @Nullable Delta delta, long bytes) {
-        keys.add(key);
+        keyBytes += keys.add(key) ? KEY_BYTES + key.bytes().length() : 0;
         heldBytes += bytes;
         if (delta != null) {
             writes.add(new PackedWrites.Write(delta, ""));
         }
+    }
+
+    /** Drops the writes from the memory, as the next segment. Returns by how many bytes the program has shrunk. */
+    synchronized long spilled(ProgramId id, @Nullable BatchId storedUnder) {
+        spilledAs = Objects.requireNonNullElse(spilledAs, id);
+        batch = storedUnder;
+        segments++;
+        spilledWrites += writes.size();
+        writes.clear();
+        long before = heldBytes;
+        heldBytes = keyBytes;
+        return before - heldBytes;
+    }
+
+    public synchronized int segments() {
+        return segments;
+    }
+
+    /** Returns the number of the segments, for the one caller that has to restore their rows. */
+    synchronized int takeSegments() {
+        int count = segments;
+        segments = 0;
+        return count;
+    }
+
+    public synchronized @Nullable ProgramId spilledAs() {
+        return spilledAs;
+    }
+
+    /** The name of the batch that will have the segments; null if there are none, or no other replica needs them. */
+    public synchronized @Nullable BatchId batch() {
+        return batch;
     }
 
     public synchronized OpenKeys openKeysAt(Replica replica) {
@@ -197,7 +246,7 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
         return new LinkedHashMap<>(replicas);
     }
 
-    synchronized List<Key> keys() {
+    public synchronized List<Key> keys() {
         return List.copyOf(keys);
     }
 
@@ -210,13 +259,13 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
     }
 
     /** Whether a commit names this program, and counts as many writes as the program has made here. */
-    synchronized boolean isMeantBy(ProgramId id, int count) {
-        return hasId(id) && count == writes.size() - seals;
+    public synchronized boolean isMeantBy(ProgramId id, int count) {
+        return hasId(id) && count == spilledWrites + writes.size() - seals;
     }
 
     /** Any write can name the program, because calls that run side by side can be answered in another order. */
     synchronized boolean hasId(ProgramId id) {
-        return Iterables.any(writes, write -> id.equals(ProgramId.of(write.delta())));
+        return id.equals(spilledAs) || Iterables.any(writes, write -> id.equals(ProgramId.of(write.delta())));
     }
 
     /** Whether the program is committed, and waits for a second replica. */

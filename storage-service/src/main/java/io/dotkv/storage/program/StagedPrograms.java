@@ -1,5 +1,6 @@
 package io.dotkv.storage.program;
 
+import io.dotkv.storage.api.BatchId;
 import com.google.common.collect.Iterables;
 import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.LatchRequest;
@@ -250,6 +251,28 @@ public final class StagedPrograms implements Holders.Programs {
         return delta;
     }
 
+    /**
+     * Moves what undoes the writes of a program to the disk with the next write of its shards, and drops the writes
+     * from the memory. On the threads of all its shards, and without open keys.
+     *
+     * @param batch under which the caller has stored the writes; null if no other replica needs them
+     */
+    public void spill(StagedProgram program, ProgramId id, @Nullable BatchId batch) {
+        int number = program.segments();
+        var _ = endAtEach(program, replica -> replica.rollbackLog().spill(program, number));
+        heldBytes.addAndGet(-program.spilled(id, batch));
+    }
+
+    /** Restores the rows of a program's segments, if it has any, and then goes on. It must take no more writes. */
+    public void restoreSegments(StagedProgram program, Runnable next) {
+        int segments = program.takeSegments();
+        if (segments == 0) {
+            next.run();
+        } else {
+            rounds.insist(new SegmentUndo(program, segments, rounds, next));
+        }
+    }
+
     /** Counts the memory by which an open key of a program has grown. */
     public void holds(StagedProgram program, Key key, long bytes) {
         note(program, key, null, bytes);
@@ -310,8 +333,8 @@ public final class StagedPrograms implements Holders.Programs {
      * writes, than the program has here.
      */
     public boolean stageCommit(StagedProgram program, HomeCall.Commit commit) {
-        if (program.hasFolded()) {
-            // Only a batch brings folded changes to the other replicas.
+        if (program.hasFolded() || (program.segments() > 0 && commit.holdsBack())) {
+            // Only a batch brings folded changes and segments to the other replicas.
             undo(program);
         }
         if (!seal(program, commit.program(), commit.writes())) {
@@ -354,7 +377,7 @@ public final class StagedPrograms implements Holders.Programs {
     }
 
     /** Calls {@code end} for each replica of the program, and has its shard write it. Returns the first replica. */
-    private static Map.Entry<Replica, Shard> endAtEach(StagedProgram program, Consumer<Replica> end) {
+    static Map.Entry<Replica, Shard> endAtEach(StagedProgram program, Consumer<Replica> end) {
         SequencedMap<Replica, Shard> replicas = program.replicas();
         replicas.forEach((replica, shard) -> {
             end.accept(replica);
@@ -484,7 +507,11 @@ public final class StagedPrograms implements Holders.Programs {
         }
 
         @Override
-        public Replica stage() {
+        public @Nullable Replica stage() {
+            if (program.segments() > 0) {
+                restoreSegments(program, () -> rounds.insist(this));
+                return null;
+            }
             return endAtEach(program, replica -> replica.rollback().undo(program))
                     .getKey();
         }

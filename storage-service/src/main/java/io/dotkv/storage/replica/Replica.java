@@ -140,12 +140,13 @@ public final class Replica {
      * committed nor undone. Call this before anybody uses the replica.
      */
     void recover(Engine engine) {
-        if (rollback.recover()) {
+        rollback.recover(() -> {
             Engine.Batch batch = new Engine.Batch();
-            flush(batch);
-            engine.write(batch, true);
-            written();
-        }
+            if (flush(batch)) {
+                engine.write(batch, true);
+                written();
+            }
+        });
     }
 
     public Holds holds() {

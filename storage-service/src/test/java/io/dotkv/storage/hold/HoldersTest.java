@@ -65,6 +65,7 @@ class HoldersTest {
             }
             case "undecided" -> writer = new Writer(OTHER, true, true);
             case "unreplicated" -> writer = new Writer(OTHER, false, true);
+            case "partly applied" -> holders.awaitBatches(_ -> _ -> {});
             default -> {}
         }
     }

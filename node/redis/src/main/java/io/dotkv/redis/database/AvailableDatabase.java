@@ -1,5 +1,6 @@
 package io.dotkv.redis.database;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import com.google.common.collect.Iterables;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 final class AvailableDatabase implements Database {
 
     private static final int MAX_RUNS = 32;
+
+    /** After so many runs that have spilled in vain, a program commits as it goes, so that it gets done at all. */
+    private static final int MAX_SPILLING_RUNS = 3;
 
     /** A program that names more keys runs alone, so that a shared run has a bounded number of latches. */
     private static final int MAX_BATCHED_KEYS = 32;
@@ -120,7 +124,7 @@ final class AvailableDatabase implements Database {
             return new DirectKeyspace(databases, number, caller, (some, origin) -> send(caller, some, millis, origin))
                     .carryOut(program);
         }
-        return runLatched(caller, path, groups, _ -> program, MAX_RUNS);
+        return runLatched(caller, path, groups, limitingSpills(_ -> program), MAX_RUNS);
     }
 
     @Override
@@ -187,6 +191,18 @@ final class AvailableDatabase implements Database {
         });
     }
 
+    private static Function<LatchedRun, KeyProgram> limitingSpills(Function<LatchedRun, KeyProgram> program) {
+        AtomicReference<@Nullable LatchedRun> last = new AtomicReference<>();
+        AtomicInteger spilled = new AtomicInteger();
+        return run -> {
+            LatchedRun before = last.getAndSet(run);
+            if (spilled.addAndGet(before != null && before.hasSpilled() ? 1 : 0) >= MAX_SPILLING_RUNS) {
+                run.neverSpill();
+            }
+            return program.apply(run);
+        };
+    }
+
     private static CompletionStage<Reply> withRoom(Requester caller, Supplier<CompletionStage<Reply>> nextRun) {
         ReplyRoom room = caller.room();
         CompletionStage<Reply> refused = CompletableFuture.completedFuture(ReplyRoom.NO_ROOM);
@@ -230,10 +246,13 @@ final class AvailableDatabase implements Database {
         Scope scope =
                 new Scope(List.of(command.key().bytes()), false, command.verb().writes()).at(instantMillis);
         AtomicReference<@Nullable Reply> ofSteps = new AtomicReference<>();
-        Function<LatchedRun, KeyProgram> program =
-                run -> _ -> run.inSteps(command, origin).whenComplete((reply, _) -> ofSteps.set(reply));
+        Function<LatchedRun, KeyProgram> program = run -> {
+            ofSteps.set(null);
+            return _ -> run.inSteps(command, origin)
+                    .whenComplete((reply, _) -> ofSteps.set(run.hasCommitted() ? reply : null));
+        };
         // If a fault cuts a pop short, its run fails, but the client must get the elements of the committed steps.
-        return runLatched(caller, pathOf(scope), new TreeMap<>(), program, MAX_RUNS)
+        return runLatched(caller, pathOf(scope), new TreeMap<>(), limitingSpills(program), MAX_RUNS)
                 .thenApply(ofRun -> ofSteps.get() instanceof Reply.Items popped && !ofRun.equals(ReplyRoom.NO_ROOM)
                         ? popped
                         : ofRun);

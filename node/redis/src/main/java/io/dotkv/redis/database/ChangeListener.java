@@ -2,15 +2,35 @@ package io.dotkv.redis.database;
 
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
+import io.dotkv.commands.KeyEvent;
+import io.dotkv.kernel.Bytes;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Hears of each change that this node has made for a client, once it is acknowledged. Any thread; it must be short. */
-@FunctionalInterface
+/** Publishes the keyspace notifications of the changes that this node makes for clients. Any thread; it must be short. */
 public interface ChangeListener {
 
+    ChangeListener NONE = new ChangeListener() {
+        @Override
+        public List<KeyEvent> eventsOf(Command command, Executed executed, String origin) {
+            return List.of();
+        }
+
+        @Override
+        public void publish(int database, Bytes key, KeyEvent event, @Nullable MessageRelay relay) {}
+    };
+
     /**
+     * The notifications of a change; none while they are switched off.
+     *
      * @param origin the client's command in lower case: the verb, or what it is a step of, such as {@code rename}
+     */
+    List<KeyEvent> eventsOf(Command command, Executed executed, String origin);
+
+    /**
+     * Publishes a notification, once its change is acknowledged.
+     *
      * @param relay takes the messages if the client is at another node; null if it is at this one
      */
-    void changed(int database, Command command, Executed executed, String origin, @Nullable MessageRelay relay);
+    void publish(int database, Bytes key, KeyEvent event, @Nullable MessageRelay relay);
 }

@@ -52,7 +52,7 @@ public final class ClientWrites {
     /** Notes the changes of an operation that is done. Staged changes count when they are committed. */
     synchronized void done(Operation<?> operation, Object value, Partitioning partitioning) {
         if (operation instanceof CommitCommands commit && value instanceof Integer copies) {
-            commit.staged().all().forEach(write -> add(write.delta(), copies, partitioning));
+            add(commit.staged(), copies, partitioning);
         } else if (operation instanceof RunCommands && value instanceof List<?> results) {
             for (Object result : results) {
                 if (result instanceof Result.Done<?>(Executed executed) && executed.copies() > 0) {
@@ -71,7 +71,7 @@ public final class ClientWrites {
             return Collections.emptySortedMap();
         }
         ClientWrites writes = new ClientWrites();
-        staged.all().forEach(write -> writes.add(write.delta(), 0, partitioning));
+        writes.add(staged, 0, partitioning);
         return writes.ask(0).events();
     }
 
@@ -85,6 +85,11 @@ public final class ClientWrites {
         hasStrict = true;
     }
 
+    private void add(StagedWrites staged, int copies, Partitioning partitioning) {
+        staged.all().forEach(write -> add(write.delta(), copies, partitioning));
+        staged.forEachSpilled((key, event) -> add(partitioning.partitionOf(key), event));
+    }
+
     private void add(Delta delta, int copies, Partitioning partitioning) {
         PartitionId partition = partitioning.partitionOf(delta.key());
         recentCopies = Math.min(recentCopies, copies);
@@ -93,15 +98,17 @@ public final class ClientWrites {
 
     private void add(PartitionId partition, Delta delta) {
         delta.parts().forEach(part -> add(partition, part));
-        for (Dot event : delta.events()) {
-            Dot before = newest.get(partition);
-            if (before != null && !before.actor().equals(event.actor())) {
-                displaced.merge(partition, upTo(before), DotSet::union);
-            } else if (before != null && before.counter() > event.counter()) {
-                continue;
-            }
-            newest.put(partition, event);
+        delta.events().forEach(event -> add(partition, event));
+    }
+
+    private void add(PartitionId partition, Dot event) {
+        Dot before = newest.get(partition);
+        if (before != null && !before.actor().equals(event.actor())) {
+            displaced.merge(partition, upTo(before), DotSet::union);
+        } else if (before != null && before.counter() > event.counter()) {
+            return;
         }
+        newest.put(partition, event);
     }
 
     /** Begins a {@code WAIT} for so many copies, with the first. {@link #answered} ends it. */

@@ -1,5 +1,6 @@
 package io.dotkv.redis.database;
 
+import io.dotkv.replication.api.SpillCommands;
 import com.google.common.collect.Lists;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
@@ -41,6 +42,10 @@ record CommandSender(
         @Nullable ProgramEpochs epochs) {
 
     private static final long CALL_BYTES = 640 << 10;
+
+    /** The commit of spilled writes gets this much more time for each of their bytes, to copy them to the replicas. */
+    private static final long COPY_NANOS = 100;
+
     private static final List<Executed> WITHOUT_ROOM =
             List.of(new Executed(ReplyRoom.NO_ROOM, Executed.Effect.NONE, 0));
 
@@ -152,7 +157,7 @@ record CommandSender(
                 staged,
                 databases.settings().level(),
                 holder,
-                databases.deadlineNanos(),
+                databases.deadlineNanos() + staged.spilledBytes() * COPY_NANOS,
                 Objects.requireNonNull(epochs),
                 receipts);
         caller.start(commit, result -> {
@@ -161,6 +166,18 @@ record CommandSender(
             }
             onEnd.accept(result);
         });
+    }
+
+    /** Has staged changes moved to the disk, and passes the result to {@code onEnd} on any thread. */
+    void spill(StagedWrites staged, Consumer<Result<Boolean>> onEnd) {
+        caller.start(
+                new SpillCommands(
+                        staged,
+                        databases.settings().level(),
+                        holder,
+                        databases.deadlineNanos(),
+                        Objects.requireNonNull(epochs)),
+                onEnd);
     }
 
     private RunCommands operation(

@@ -1,5 +1,6 @@
 package io.dotkv.redis.database;
 
+import io.dotkv.replication.api.StagedWrites;
 import io.dotkv.kernel.ClientMemory;
 import io.dotkv.replication.api.Consistency;
 
@@ -9,14 +10,24 @@ import io.dotkv.replication.api.Consistency;
  * @param level of the available databases
  * @param timeoutNanos of each operation on the client API
  * @param maxValueBytes of a string, a field's value or a list element
+ * @param spillWrites a program spills at so many writes at the latest. Only simulations choose less than the default
  */
 public record DatabaseSettings(
-        Consistency level, long timeoutNanos, int maxValueBytes, ClientMemory memory, AgreedSettings agreed) {
+        Consistency level, long timeoutNanos, int maxValueBytes, ClientMemory memory, AgreedSettings agreed, int spillWrites) {
 
     private static final long LEAST_REPLY_BYTES = 32 << 20;
 
+    public DatabaseSettings(
+            Consistency level, long timeoutNanos, int maxValueBytes, ClientMemory memory, AgreedSettings agreed) {
+        this(level, timeoutNanos, maxValueBytes, memory, agreed, StagedWrites.MAX_ATOMIC_WRITES);
+    }
+
     public DatabaseSettings(Consistency level, long timeoutNanos, int maxValueBytes, long roomBytes) {
         this(level, timeoutNanos, maxValueBytes, new ClientMemory(roomBytes, roomBytes), AgreedSettings.DEFAULT);
+    }
+
+    public DatabaseSettings spillingAt(int writes) {
+        return new DatabaseSettings(level, timeoutNanos, maxValueBytes, memory, agreed, writes);
     }
 
     /** The most memory of the replies to one command or transaction. It leaves other clients a part of the room. */

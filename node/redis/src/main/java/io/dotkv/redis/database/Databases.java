@@ -1,5 +1,6 @@
 package io.dotkv.redis.database;
 
+import io.dotkv.redis.program.Announcement;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.dotkv.commands.Argument;
@@ -56,7 +57,7 @@ public final class Databases {
         public static final Listeners NONE = of((_, _) -> null);
 
         public static Listeners of(Arrivals arrivals) {
-            return new Listeners((_, _, _, _, _) -> {}, arrivals);
+            return new Listeners(ChangeListener.NONE, arrivals);
         }
     }
 
@@ -258,14 +259,28 @@ public final class Databases {
      *     {@code command} itself
      */
     void executed(Requester caller, int database, Command command, Executed executed, @Nullable String origin) {
-        if (executed.effect() == Executed.Effect.NONE) {
-            return;
+        if (executed.effect() != Executed.Effect.NONE) {
+            announce(caller, changeOf(database, command, executed, origin), executed.copies());
         }
-        caller.confirmedBy(executed.copies());
-        String verb = command.verb().name();
-        if (command.wakesWaiters()) {
-            caller.fed(new Requester.Place(database, command.key().bytes()));
+    }
+
+    Announcement.Change changeOf(int database, Command command, Executed executed, @Nullable String origin) {
+        return new Announcement.Change(
+                database,
+                command.key(),
+                command.wakesWaiters(),
+                listeners.changes.eventsOf(command, executed, origin == null ? command.verb().name() : origin));
+    }
+
+    /** @param copies how many replicas have confirmed the change */
+    void announce(Requester caller, Announcement.Change change, int copies) {
+        caller.confirmedBy(copies);
+        Bytes key = change.key().bytes();
+        if (change.wakesWaiters()) {
+            caller.fed(new Requester.Place(change.database(), key));
         }
-        listeners.changes.changed(database, command, executed, origin == null ? verb : origin, caller.relay());
+        for (int at = 0; at < change.events().size(); at++) {
+            listeners.changes.publish(change.database(), key, change.events().get(at), caller.relay());
+        }
     }
 }

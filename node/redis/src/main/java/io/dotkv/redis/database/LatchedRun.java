@@ -62,8 +62,8 @@ final class LatchedRun {
     /** The clients of a {@link SharedRun} other than {@link #caller}. */
     private final LinkedHashSet<Requester> others = new LinkedHashSet<>();
 
-    /** The commands of those clients that have changed something. */
-    private final IdentityHashMap<Command, Requester> authors = new IdentityHashMap<>(0);
+    /** The changes of those clients. */
+    private final IdentityHashMap<Announcement.Change, Requester> authors = new IdentityHashMap<>(0);
 
     /** Sends the commands, in the name of the client whose script is running. */
     private volatile CommandSender active;
@@ -81,6 +81,7 @@ final class LatchedRun {
     private long repliedBytes;
     private boolean isOver;
     private volatile boolean isShared;
+    private volatile boolean hasCommitted;
     private volatile boolean lacksRoom;
     private final List<ReplyRoom.Hold> holds = new ArrayList<>(1);
 
@@ -113,12 +114,7 @@ final class LatchedRun {
         receipts.join(caller);
         holds.add(caller.room().holdUnderLatches());
         resumable = path.resumes() && caller.hostedCall() == null
-                ? new ResumableCommand(
-                        this,
-                        caller,
-                        path.scope().form() == Scope.Form.PLAIN_TRANSACTION
-                                ? path.scope().keys()
-                                : List.of())
+                ? new ResumableCommand(this, caller)
                 : null;
         return keyspace.carryOut(_ -> caller.onScheduler(ask(new ProgramStep.Begin(groups)))
                         .thenCompose(_ -> program.run(keyspace))
@@ -156,6 +152,7 @@ final class LatchedRun {
         ProgramPath same = new ProgramPath(path.scope().at(run.instantMillis()), path.reach());
         LatchedRun next = new LatchedRun(sender.databases(), sender.database(), caller, same, deadlocks);
         next.resumable = resumable;
+        next.neverSpill();
         caller.room().neverGiveWay();
         return next;
     }
@@ -235,17 +232,35 @@ final class LatchedRun {
     }
 
     /**
-     * Runs one step of a long command, and commits its change at once. One commit of many steps would hold up the
-     * shards of all replicas.
+     * Runs one step of a long command. A run that cannot spill commits its change at once, because one commit of many
+     * steps would hold up the shards of all replicas.
      */
     private CompletionStage<Executed> runStep(Command step, String origin) {
         return ask(new ProgramStep.Run(List.of(step), origin)).thenCompose(one -> {
             Executed executed = one.getFirst();
             keyspace.noteChange(executed);
-            return executed.effect() == Executed.Effect.NONE
+            return executed.effect() == Executed.Effect.NONE || spillsSteps()
                     ? CompletableFuture.completedFuture(executed)
                     : ask(new ProgramStep.CommitSoFar(), true).thenApply(_ -> executed);
         });
+    }
+
+    private synchronized boolean spillsSteps() {
+        run.expectMore();
+        return run.spills();
+    }
+
+    synchronized void neverSpill() {
+        run.neverSpill();
+    }
+
+    synchronized boolean hasSpilled() {
+        return run.hasSpilled();
+    }
+
+    /** Whether a commit has succeeded. */
+    boolean hasCommitted() {
+        return hasCommitted;
     }
 
     private CompletableFuture<List<Executed>> runFirst(List<Command> commands, @Nullable String origin) {
@@ -277,7 +292,13 @@ final class LatchedRun {
     }
 
     private CompletableFuture<List<Executed>> ask(ProgramStep step) {
-        return ask(step, false);
+        return step instanceof ProgramStep.Run && needsSpill()
+                ? askHere(new ProgramStep.Spill()).thenCompose(_ -> ask(step, false))
+                : ask(step, false);
+    }
+
+    private synchronized boolean needsSpill() {
+        return run.needsSpill(sender.databases().settings().spillWrites());
     }
 
     private CompletableFuture<List<Executed>> ask(ProgramStep step, boolean endsPart) {
@@ -371,11 +392,12 @@ final class LatchedRun {
                                     && ReplyRoom.NO_ROOM.equals(some.getFirst().reply())) {
                                 lacksRoom = true;
                             }
-                            noteAuthor(send.requests(), some);
                             return run.executed(some, nowNanos);
                         }));
             }
             case ProgramEffect.Commit(StagedWrites staged) -> commit(staged);
+            case ProgramEffect.Spill(StagedWrites staged) ->
+                sender.spill(staged, result -> decide(nowNanos -> run.spilled(Errors.orThrow(result), nowNanos)));
             case ProgramEffect.Announce announce -> announce(announce);
             case ProgramEffect.AcquireCommonLatch(LatchRequest acquire) ->
                 sender.start(List.of(acquire), 0, null, false, _ -> decide(run::commonLatchAcquired));
@@ -397,6 +419,9 @@ final class LatchedRun {
             if (!carried.isEmpty() && copies instanceof Result.NotApplied && epochs.isBroken()) {
                 receipts.giveBack();
             }
+            if (copies instanceof Result.Done) {
+                hasCommitted = true;
+            }
             if (resumable != null && copies instanceof Result.Done) {
                 resumable.committed();
             }
@@ -406,14 +431,6 @@ final class LatchedRun {
 
     private synchronized boolean isFinishing() {
         return steps.getFirst().step instanceof ProgramStep.Finish;
-    }
-
-    private void noteAuthor(List<? extends KeyRequest> requests, List<Executed> results) {
-        for (int at = 0; at < results.size() && !others.isEmpty(); at++) {
-            if (results.get(at).effect() != Executed.Effect.NONE && requests.get(at) instanceof Command command) {
-                authors.put(command, active.caller());
-            }
-        }
     }
 
     private void maintain(List<LatchRequest> requests) {
@@ -450,15 +467,8 @@ final class LatchedRun {
         try {
             return switch (announcement) {
                 case Announcement.Message(Supplier<CompletionStage<?>> send) -> send.get();
-                case Announcement.Change(Command command, Executed executed, String origin) -> {
-                    Executed confirmed = new Executed(executed.reply(), executed.effect(), copies);
-                    sender.databases()
-                            .executed(
-                                    authors.getOrDefault(command, caller),
-                                    databaseOf(command.key()),
-                                    withName(command),
-                                    confirmed,
-                                    origin);
+                case Announcement.Change change -> {
+                    sender.databases().announce(authors.getOrDefault(change, caller), change, copies);
                     yield null;
                 }
             };
@@ -512,6 +522,16 @@ final class LatchedRun {
         @Override
         public long wallMillis() {
             return clock.wallMillis();
+        }
+
+        @Override
+        public Announcement.Change changeOf(Command command, Executed executed, @Nullable String origin) {
+            Announcement.Change change =
+                    sender.databases().changeOf(databaseOf(command.key()), withName(command), executed, origin);
+            if (!others.isEmpty()) {
+                authors.put(change, active.caller());
+            }
+            return change;
         }
 
         @Override

@@ -19,8 +19,7 @@ record ProgramPath(Scope scope, Reach reach) {
     boolean resumes() {
         return hasHome()
                 && scope.writes()
-                && scope.form() != Scope.Form.SCRIPT
-                && scope.form() != Scope.Form.TRANSACTION;
+                && (scope.form() == Scope.Form.COMMAND || scope.form() == Scope.Form.TWO_DATABASES);
     }
 
     boolean hasHome() {

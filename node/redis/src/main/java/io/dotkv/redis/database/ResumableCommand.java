@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a command or plain transaction that commits several times go on at the next home. Before each commit but the
+ * Lets a command that cannot spill, and so commits several times, go on at the next home. Before each commit but the
  * last, it reads the versions of its keys. If its {@link LatchedRun} then loses the home, a new run finds the same
  * versions, repeats the writes since that commit, and takes over. If a version or a reply differs, the command fails as
  * the first run has.
@@ -42,9 +42,6 @@ final class ResumableCommand {
     /** A home accepts the instant of a run only up to 10 s before or after its latches, and else takes the present. */
     private static final long MAX_LATENESS_MILLIS = 8_000;
 
-    /** For a home in between whose clock was ahead of the present one's. */
-    private static final long SKEW_MILLIS = 10_000;
-
     /**
      * A new run keeps the instant of the first. So these verbs could renew a field that another client has seen expired
      * in between, as could a transaction that begins with {@code .version} after a {@code WATCH}.
@@ -58,9 +55,6 @@ final class ResumableCommand {
     private record Done(ProgramStep step, List<Reply> replies) {}
 
     private final Requester caller;
-
-    /** All keys of a transaction, including those that it has yet to use. Empty for a single command. */
-    private final List<Bytes> ofTransaction;
 
     private final List<Done> sinceCommit = new ArrayList<>(0);
 
@@ -82,8 +76,7 @@ final class ResumableCommand {
     /** The error of all further steps, if no run could take over. */
     private Reply.@Nullable Failed lost;
 
-    ResumableCommand(LatchedRun first, Requester caller, List<Bytes> ofTransaction) {
-        this.ofTransaction = ofTransaction;
+    ResumableCommand(LatchedRun first, Requester caller) {
         this.run = first;
         this.caller = caller;
     }
@@ -227,33 +220,20 @@ final class ResumableCommand {
                         mayResume(Errors.of(thrown)) ? takeOver(error) : CompletableFuture.completedFuture(false));
     }
 
-    /**
-     * Tells whether no key or field can expire in the middle of the new run. A transaction could also renew a key that
-     * another client has seen expired since its instant.
-     */
+    /** Tells whether no key or field can expire in the middle of the new run. */
     private CompletionStage<Boolean> expiresNothing() {
-        long lateMillis = Math.abs(run.latenessMillis());
-        boolean keepsInstant = lateMillis < MAX_LATENESS_MILLIS;
-        if (keepsInstant && ofTransaction.isEmpty()) {
+        if (Math.abs(run.latenessMillis()) < MAX_LATENESS_MILLIS) {
             return CompletableFuture.completedFuture(true);
-        }
-        List<Key> keys = Stream.concat(
-                        used.keySet().stream(), ofTransaction.stream().map(Key::new))
-                .distinct()
-                .limit(MAX_KEYS + 1L)
-                .toList();
-        if (keys.size() > MAX_KEYS || !keys.stream().allMatch(run::mayRead)) {
+        } else if (!used.keySet().stream().allMatch(run::mayRead)) {
             return CompletableFuture.completedFuture(false);
         }
-        List<String> verbs = keepsInstant ? List.of("pttl") : List.of("pttl", "hlen");
-        List<Command> looks = keys.stream()
-                .flatMap(key -> verbs.stream().map(verb -> Command.of(Verbs.named(verb), key)))
+        List<Command> looks = used.keySet().stream()
+                .flatMap(key -> Stream.of("pttl", "hlen").map(verb -> Command.of(Verbs.named(verb), key)))
                 .toList();
         // Only a key with an expiry, or a hash, gives a positive number.
-        long most = keepsInstant ? lateMillis + SKEW_MILLIS : Long.MAX_VALUE;
         return runAll(looks, null)
-                .thenApply(replies -> replies.stream()
-                        .noneMatch(reply -> reply instanceof Reply.Int(long number) && number > 0 && number <= most));
+                .thenApply(replies ->
+                        replies.stream().noneMatch(reply -> reply instanceof Reply.Int(long number) && number > 0));
     }
 
     /** Tells whether all writes have got their former replies. */

@@ -40,8 +40,8 @@ final class ForwardingRules {
     }
 
     /**
-     * Whether a transaction may need several commits, and can go on at the next home if it stays with its client. Its
-     * commands travel together, so they cost few round trips.
+     * Whether a transaction may have more replies than a receipt takes, and so is safer with its client. Its commands
+     * travel together, so they cost few round trips.
      */
     static boolean outlivesHome(ClientProgram program, Scope scope) {
         return scope.form() == Scope.Form.PLAIN_TRANSACTION

@@ -1,5 +1,8 @@
 package io.dotkv.redis.program;
 
+import io.dotkv.commands.KeyEvent;
+import io.dotkv.kernel.Key;
+import java.util.List;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
 import java.util.concurrent.CompletionStage;
@@ -9,9 +12,12 @@ import org.jspecify.annotations.Nullable;
 /** What others hear of a program once its changes are durable. */
 public sealed interface Announcement {
 
-    /** A change, for listeners and blocked clients. */
-    record Change(
-            Command command, Executed executed, @Nullable String origin) implements Announcement {}
+    /**
+     * A change, for listeners and blocked clients.
+     *
+     * @param events its keyspace notifications
+     */
+    record Change(int database, Key key, boolean wakesWaiters, List<KeyEvent> events) implements Announcement {}
 
     /** A published message. The next announcement waits for the stage of its sending. */
     record Message(Supplier<CompletionStage<?>> send) implements Announcement {}

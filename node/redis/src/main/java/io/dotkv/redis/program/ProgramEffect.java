@@ -30,6 +30,9 @@ public sealed interface ProgramEffect {
     /** Makes staged changes durable, and then calls {@link ProgramRun#committed} or {@link ProgramRun#failed}. */
     record Commit(StagedWrites staged) implements ProgramEffect {}
 
+    /** Moves staged changes to the disk, and then calls {@link ProgramRun#spilled} or {@link ProgramRun#failed}. */
+    record Spill(StagedWrites staged) implements ProgramEffect {}
+
     /**
      * Tells listeners and blocked clients of the committed changes, and sends the messages that the program has
      * published, all in the order of the list. Then calls {@link ProgramRun#announced}.

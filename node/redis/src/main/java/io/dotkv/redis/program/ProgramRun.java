@@ -1,5 +1,6 @@
 package io.dotkv.redis.program;
 
+import io.dotkv.replication.api.StagedWrites;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Executed;
@@ -20,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * further steps fail and the run ends without a commit, so its changes are undone. Until it commits, it can therefore
  * give way in a deadlock.
  *
- * <p>An <i>atomic</i> run has one home. Any other run has a part at each home, and a fault during its commit can leave
+ * <p>An <i>atomic</i> run has one home. It commits once whatever its size, because it <i>spills</i> its changes to the
+ * disk of that home. Where that is not possible, it commits whenever its memory is full. Any other run has a part at each home, and a fault during its commit can leave
  * only some parts. Such a script's removals of elements, as by {@code LPOP}, are
  * {@linkplain PostponedRemovals postponed}: the script gets the reply at once, but the elements are removed after its
  * other changes, with a second commit. So if it moves an element to another key, a fault can leave the element in both
@@ -68,6 +70,7 @@ public final class ProgramRun {
         SEND,
         /** Stages the postponed removals that were picked to be carried out now. */
         REMOVE,
+        SPILL,
         COMMIT,
         ANNOUNCE,
         FAIL
@@ -92,6 +95,9 @@ public final class ProgramRun {
     /** The error of a failed step. It fails all later steps, even if the script catches it. */
     private Reply.@Nullable Failed fatalError;
 
+    private boolean maySpill = true;
+    private boolean hasSpilled;
+    private boolean hasLongCommand;
     private boolean hasLeftItsHome;
     private boolean isShared;
     private boolean needsOwnRun;
@@ -145,6 +151,11 @@ public final class ProgramRun {
                         Task.TAKE_SEEN_REMOVALS,
                         Task.ADD_KEYS);
             case ProgramStep.CommitSoFar _ -> commitMidway();
+            case ProgramStep.Spill _ -> {
+                requireOwnRun();
+                latches.requireHeld();
+                doNext(Task.SPILL);
+            }
             case ProgramStep.Barrier _ -> {
                 if (!isAtomic()) {
                     doNext(Task.COMMIT);
@@ -267,6 +278,7 @@ public final class ProgramRun {
             case PLAN -> stage(List.of(Removal.planOf(run().commands().getFirst())));
             case SEND -> stage(run().commands());
             case REMOVE -> stage(removals.due());
+            case SPILL -> new ProgramEffect.Spill(uncommitted.staged());
             case COMMIT -> {
                 ProgramEffect commit = uncommitted.commit();
                 if (commit != null) {
@@ -322,6 +334,46 @@ public final class ProgramRun {
     /** Whether the changes so far are committed before the next command, unless that only asks for a version. */
     public boolean isFull() {
         return !uncommitted.hasRoomForAnnouncements() || uncommitted.staged().isFull();
+    }
+
+    /** Whether the run makes room by spills, and not by commits. */
+    public boolean spills() {
+        return maySpill && isAtomic();
+    }
+
+    public void neverSpill() {
+        maySpill = false;
+    }
+
+    public boolean hasSpilled() {
+        return hasSpilled;
+    }
+
+    /** Notes that a long command has made a change, and will probably make many more. */
+    public void expectMore() {
+        hasLongCommand = true;
+    }
+
+    /**
+     * Whether a {@link ProgramStep.Spill} has to precede the next commands. A run that is known to be large spills
+     * often, because a replica applies each segment in one piece.
+     *
+     * @param mostWrites at so many writes in memory, a run of its own spills in any case
+     */
+    public boolean needsSpill(int mostWrites) {
+        StagedWrites staged = uncommitted.staged();
+        boolean isDue = hasSpilled || hasLongCommand ? !staged.isSmall() : staged.isFull();
+        return (isDue || (!isShared && staged.size() >= mostWrites)) && spills() && !hasFailed();
+    }
+
+    /** @param isSpilled false if that was not possible */
+    public List<ProgramEffect> spilled(boolean isSpilled, long nowNanos) {
+        maySpill = isSpilled;
+        if (isSpilled) {
+            hasSpilled = true;
+            uncommitted.staged().spilled();
+        }
+        return proceed(nowNanos);
     }
 
     /** The wall time at which the commands take place; 0 if it is not chosen yet. */
@@ -404,7 +456,10 @@ public final class ProgramRun {
     private void sent(ProgramStep.Run run, List<Executed> some) {
         results = removals.corrected(run.commands(), some);
         for (int at = 0; at < results.size(); at++) {
-            uncommitted.executed(run.commands().get(at), results.get(at), run.origin());
+            if (results.get(at).effect() != Executed.Effect.NONE) {
+                Command command = run.commands().get(at);
+                uncommitted.changed(command.key(), facts.changeOf(command, results.get(at), run.origin()));
+            }
             requireNoFault(results.get(at).reply());
         }
     }
@@ -438,7 +493,7 @@ public final class ProgramRun {
             results = List.of(removal.executed());
             if (!removal.names().isEmpty()) {
                 removals.add(command.key(), removal);
-                uncommitted.planned(command, removal, run.origin());
+                uncommitted.planned(facts.changeOf(command, removal.executed(), run.origin()));
             }
         } else if (reply instanceof Reply.Failed) {
             results = plan;

@@ -31,6 +31,12 @@ public sealed interface ProgramStep {
      */
     record CommitSoFar() implements ProgramStep {}
 
+    /**
+     * Moves the changes so far to the disk of the home, where they can still be undone. If that is not possible, the
+     * run commits whenever it is full from now on.
+     */
+    record Spill() implements ProgramStep {}
+
     /** Makes sure that no later change survives a fault without the changes so far. */
     record Barrier() implements ProgramStep {}
 

@@ -1,5 +1,7 @@
 package io.dotkv.redis.program;
 
+import io.dotkv.commands.Executed;
+import org.jspecify.annotations.Nullable;
 import io.dotkv.commands.Command;
 import io.dotkv.kernel.Key;
 import java.util.List;
@@ -22,6 +24,13 @@ public interface RunFacts {
     boolean hasOldLayout();
 
     long wallMillis();
+
+    /**
+     * What others are to hear of a command that has changed its key.
+     *
+     * @param origin as in {@link ProgramStep.Run}
+     */
+    Announcement.Change changeOf(Command command, Executed executed, @Nullable String origin);
 
     long nextRandom();
 }

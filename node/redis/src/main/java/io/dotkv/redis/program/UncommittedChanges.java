@@ -1,5 +1,7 @@
 package io.dotkv.redis.program;
 
+import java.util.HashSet;
+import java.util.Set;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.verbs.Removal;
@@ -17,11 +19,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class UncommittedChanges {
 
+    /** A program that goes on spilling drops the keyspace notifications beyond this memory. */
+    private static final long NOTIFICATION_BYTES = StagedWrites.MAX_ATOMIC_BYTES / 4 * 3;
+
+    private static final int CHANGE_BYTES = 64;
+
     /** The keys with staged changes other than postponed removals. */
     private final SequencedSet<Key> written = new LinkedHashSet<>();
 
     /** The announcements of the changes that were made, of which the first {@link #committedChanges} are durable. */
     private final List<Announcement> changes = new ArrayList<>();
+
+    /** The keys whose waiters are woken by an announcement that has stood for further ones. */
+    private final Set<Key> woken = new HashSet<>();
 
     private int committedChanges;
     private List<Announcement> announcements = new ArrayList<>();
@@ -70,20 +80,31 @@ final class UncommittedChanges {
         heldBytes += sizeBytes;
     }
 
-    void executed(Command command, Executed executed, @Nullable String origin) {
-        if (executed.effect() != Executed.Effect.NONE) {
-            written.add(command.key());
-            holdBack(command, executed, origin);
-            changes.add(announcements.getLast());
+    /**
+     * Notes a change of a key. A program that has spilled can make any number of them, so it keeps one announcement
+     * for the waiters of each key, and as many notifications as there is room for.
+     */
+    void changed(Key key, Announcement.Change change) {
+        written.add(key);
+        if (staged.hasSpilled() && (change.events().isEmpty() || heldBytes >= NOTIFICATION_BYTES)) {
+            if (change.wakesWaiters() && woken.add(key)) {
+                keep(new Announcement.Change(change.database(), change.key(), true, List.of()), 0);
+            }
+        } else if (staged.hasSpilled() && !changes.isEmpty() && change.equals(changes.getLast())) {
+            keep(changes.getLast(), Long.BYTES);
+        } else {
+            keep(change, CHANGE_BYTES + key.bytes().length());
         }
     }
 
-    void planned(Command command, Removal removal, @Nullable String origin) {
-        holdBack(command, removal.executed(), origin);
+    private void keep(Announcement change, long sizeBytes) {
+        holdBack(change, sizeBytes);
+        changes.add(change);
     }
 
-    private void holdBack(Command command, Executed executed, @Nullable String origin) {
-        holdBack(new Announcement.Change(command, executed, origin), command.sizeBytes() + executed.weightBytes());
+    /** Notes a removal that is postponed. */
+    void planned(Announcement.Change change) {
+        holdBack(change, CHANGE_BYTES + change.key().bytes().length());
     }
 
     /**
@@ -120,6 +141,7 @@ final class UncommittedChanges {
 
         announcements = new ArrayList<>();
         changes.clear();
+        woken.clear();
         committedChanges = 0;
         heldBytes = 0;
         copies = Integer.MAX_VALUE;

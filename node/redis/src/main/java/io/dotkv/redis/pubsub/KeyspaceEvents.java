@@ -1,5 +1,8 @@
 package io.dotkv.redis.pubsub;
 
+import io.dotkv.commands.Executed;
+import java.util.List;
+import io.dotkv.commands.Command;
 import io.dotkv.bus.Bus;
 import io.dotkv.bus.Topic;
 import io.dotkv.commands.KeyEvent;
@@ -20,11 +23,15 @@ public record KeyspaceEvents(Bus bus) implements ConfigParameter {
 
     /** Publishes the changes that the commands of a table make. */
     public ChangeListener listener(CommandTable table) {
-        return (database, command, executed, origin, relay) -> {
-            if (EventLetters.areOn(bus.eventLetters())) {
-                table.eventsOf(origin)
-                        .of(command, executed)
-                        .forEach(event -> publish(database, command.key().bytes(), event, relay));
+        return new ChangeListener() {
+            @Override
+            public List<KeyEvent> eventsOf(Command command, Executed executed, String origin) {
+                return EventLetters.areOn(bus.eventLetters()) ? table.eventsOf(origin).of(command, executed) : List.of();
+            }
+
+            @Override
+            public void publish(int database, Bytes key, KeyEvent event, @Nullable MessageRelay relay) {
+                KeyspaceEvents.this.publish(database, key, event, relay);
             }
         };
     }

@@ -2,6 +2,8 @@ package io.dotkv.redis.program;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.commands.KeyEvent;
+import io.dotkv.commands.EventClass;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.KeyRequest;
@@ -63,6 +65,12 @@ class ProgramRunTest {
         @Override
         public long wallMillis() {
             return 9_000;
+        }
+
+        @Override
+        public Announcement.Change changeOf(Command command, Executed executed, @Nullable String origin) {
+            KeyEvent event = new KeyEvent(EventClass.GENERIC, shown(List.of(command)));
+            return new Announcement.Change(0, command.key(), command.wakesWaiters(), List.of(event));
         }
 
         @Override
@@ -338,10 +346,11 @@ class ProgramRunTest {
                         + shown(commit.staged().all().stream()
                                 .map(StagedWrites.Write::command)
                                 .toList());
+            case ProgramEffect.Spill spill -> "spill " + spill.staged().size();
             case ProgramEffect.Announce(List<Announcement> all, int copies) ->
                 all.stream()
                         .map(each -> each instanceof Announcement.Change change
-                                ? shown(List.of(change.command()))
+                                ? change.events().getFirst().name()
                                 : "message")
                         .collect(Collectors.joining(", ", "announce ", " with " + copies + " copies"));
             case ProgramEffect.AcquireCommonLatch _ -> "take turn";

@@ -1,5 +1,6 @@
 package io.dotkv.telemetry.activity;
 
+import io.dotkv.replication.api.SpillCommands;
 import com.google.common.primitives.Ints;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.proto.node.v1.RequestCounts;
@@ -81,7 +82,7 @@ public final class RequestTally {
             case LockOperation.ListLocks _, FeedOperation.ListGroups _, FeedOperation.Follow _ -> false;
             case ListFewKeys _, StrictOperation<?> _, LockOperation<?> _, FeedOperation<?> _, Operation.Invalid<?> _ ->
                 true;
-            case Operation.Explain _, Operation.Session _, Operation.Authorize _, CommitCommands _, CountCopies _ ->
+            case Operation.Explain _, Operation.Session _, Operation.Authorize _, CommitCommands _, SpillCommands _, CountCopies _ ->
                 false;
             case BatchOperation<?> _, AdminOperation<?> _, BackupOperation<?> _ -> false;
         };

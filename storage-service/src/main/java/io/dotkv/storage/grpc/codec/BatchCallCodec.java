@@ -48,6 +48,9 @@ public final class BatchCallCodec {
                 request.setPlacement(it.placement()).setSealProgram(encode(it));
             case BatchCall.FindReceipt it ->
                 request.setPlacement(it.placement()).setFindReceipt(encode(it));
+            case BatchCall.SpillProgram it -> request.setSpillProgram(SegmentCodec.encode(it));
+            case BatchCall.FetchSegments it -> request.setFetchSegments(SegmentCodec.encode(it));
+            case BatchCall.StoreSegments it -> request.setStoreSegments(SegmentCodec.encode(it));
         };
     }
 
@@ -110,6 +113,15 @@ public final class BatchCallCodec {
                 new ReceivedCall<>(
                         decode(request.getFindReceipt(), placement, deadlineNanos),
                         receipt -> response.setReceipt(BatchCodec.encode(receipt)));
+            case SPILL_PROGRAM ->
+                new ReceivedCall<>(SegmentCodec.decode(request.getSpillProgram(), deadlineNanos), response::setSpilled);
+            case FETCH_SEGMENTS ->
+                new ReceivedCall<>(
+                        SegmentCodec.decode(request.getFetchSegments(), deadlineNanos),
+                        segments -> response.setFetchedSegments(SegmentCodec.encode(segments)));
+            case STORE_SEGMENTS ->
+                new ReceivedCall<>(
+                        SegmentCodec.decode(request.getStoreSegments(), deadlineNanos), response::setStoredSegments);
             case CALL_NOT_SET -> throw new MalformedException("the request has no call that this version knows");
         };
     }
@@ -135,6 +147,12 @@ public final class BatchCallCodec {
             case BatchCall.CommitProgram it when response.hasCommitted() -> it.answeredWith(response.getCommitted());
             case BatchCall.FindReceipt it
             when response.hasReceipt() -> it.answeredWith(BatchCodec.decode(response.getReceipt()));
+            case BatchCall.SpillProgram it when response.hasSpilled() -> it.answeredWith(response.getSpilled());
+            case BatchCall.FetchSegments it
+            when response.hasFetchedSegments() -> it.answeredWith(SegmentCodec.decode(response.getFetchedSegments()));
+            case BatchCall.StoreSegments it
+            when response.hasStoredSegments() ->
+                it.answeredWith(StorageRequestCodec.notNegative("stored_segments", response.getStoredSegments()));
             case BatchCall<R> _ -> throw new MalformedException("it is of the wrong kind, " + response.getResultCase());
         };
     }

@@ -127,6 +127,7 @@ public final class BatchCodec {
         HeldBatch.Builder message = HeldBatch.newBuilder()
                 .setName(encode(header.id()))
                 .putAllTerms(byNumber(header.terms(), BatchCodec::encode))
+                .setSegments(header.segments())
                 .setTentative(held.isTentative())
                 .setOutdated(held.isOutdated())
                 .setAgeNanos(held.ageNanos());
@@ -145,7 +146,8 @@ public final class BatchCodec {
                 new BatchHeader(
                         decode(held.getName()),
                         ImmutableSortedMap.copyOfSorted(terms),
-                        held.hasFirstWrite() ? decode(held.getFirstWrite()) : null),
+                        held.hasFirstWrite() ? decode(held.getFirstWrite()) : null,
+                        StorageRequestCodec.notNegative("segments", held.getSegments())),
                 held.getTentative(),
                 held.getOutdated(),
                 held.getAgeNanos());

@@ -91,6 +91,9 @@ record CallForm<Q, T>(
                 // A batch that waited on a dead connection would hold up its keys until the deadline.
                 batch -> batch instanceof BatchCall.Replicate
                         || batch instanceof BatchCall.Fetch
+                        || batch instanceof BatchCall.FetchSegments
+                        || batch instanceof BatchCall.StoreSegments
+                        || batch instanceof BatchCall.SpillProgram
                         || batch instanceof BatchCall.ListHeld
                         || batch instanceof BatchCall.FindReceipt,
                 null);

@@ -83,13 +83,18 @@ public final class ExchangeLinks {
         return call;
     }
 
-    /** Sends a call about batches. Those that wait for no decision themselves arrive in order. */
+    /** Sends a call about batches. Those that carry no segments, and wait for no decision, arrive in order. */
     public <R> SingleCall<?, R> sendBatch(BatchCall<R> request) {
         SingleCall<?, R> call = PendingCall.batch(request);
         if (request instanceof BatchCall.CommitProgram commit) {
             return send(commit.program().key(), call);
+        } else if (request instanceof BatchCall.SpillProgram spill) {
+            return send(spill.program().key(), call);
         }
-        (request instanceof BatchCall.FindReceipt ? links.getFirst() : ofBatches).send(call);
+        boolean isSlow = request instanceof BatchCall.FindReceipt
+                || request instanceof BatchCall.FetchSegments
+                || request instanceof BatchCall.StoreSegments;
+        (isSlow ? links.getFirst() : ofBatches).send(call);
         return call;
     }
 

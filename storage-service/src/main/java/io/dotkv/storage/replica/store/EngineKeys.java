@@ -51,6 +51,9 @@ import java.util.Arrays;
  *    tag 4, group, consumer       number of pending entries of the consumer, and the consumer's name
  *    tag 5, group, consumer, id   digest of the element that records the pending entry with this stream id
  * 21 key                    a row as it was before an atomic program that may still be undone, see RollbackLog
+ * 22 program, segment       the same for all rows of one segment of a large program
+ * 240 to 247, 250 (partition 65,535)  batches of commands and terms, see HeldBatches
+ * 251 (partition 65,535)    the writes of a segment of a large program, see SegmentStore
  * 252 (partition 65,535)    under a reusable number, the writes of a committed program that no second replica is
  *                           known to have, so that they can be sent again
  * 253 (partition 65,535)    the identity of a storage whose engine is in memory
@@ -78,6 +81,7 @@ public final class EngineKeys extends RebuildKeys {
     private static final byte ELEMENT_DIGESTS = 19;
     private static final byte STREAM_GROUPS = 20;
     private static final byte UNDO = 21;
+    private static final byte UNDO_SEGMENT = 22;
     private static final int LOG_BYTES = HEADER + 16;
 
     public EngineKeys(PartitionId partition) {
@@ -219,6 +223,15 @@ public final class EngineKeys extends RebuildKeys {
 
     public byte[] undoEnd() {
         return place((byte) (UNDO + 1), 0).array();
+    }
+
+    /** The engine key of the earlier rows of one segment of a program. */
+    public byte[] undoSegment(long program, int segment) {
+        return place(UNDO_SEGMENT, Long.BYTES + Integer.BYTES).putLong(program).putInt(segment).array();
+    }
+
+    public byte[] undoSegmentsEnd() {
+        return place((byte) (UNDO_SEGMENT + 1), 0).array();
     }
 
     public byte[] resume() {

@@ -1,5 +1,7 @@
 package io.dotkv.storage.replica.write;
 
+import java.util.function.Function;
+import java.util.BitSet;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
@@ -37,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  * entry  dot set of the program's events for the row, bytes row, 4 bytes CRC-32C of all before
  * </pre>
  *
+ * <p>A large program {@linkplain #spill spills} its entries from time to time. They then become one {@link UndoSegment},
+ * and leave the memory. A row can be in several segments, so these are restored from the last to the first.
+ *
  * <p>Invariant: nobody else changes the leaves of a key that an open program has written, also not in its element rows.
  *
  * <p>One thread.
@@ -50,6 +55,15 @@ public final class RollbackLog {
     /** The rows whose entries the next batch deletes. */
     private final List<Key> ended = new ArrayList<>(0);
 
+    /** The segments that the next batch stores, and those that it then deletes. */
+    private final List<Spilled> spilled = new ArrayList<>(0);
+
+    private final List<Function<EngineKeys, byte[]>> endedSegments = new ArrayList<>(0);
+
+    /** The first event of the programs that an earlier process has left, until they are undone. */
+    private @Nullable Dot firstLeftOver;
+
+    private long programs;
     private Predicate<Key> isUndecided = _ -> false;
     private BooleanSupplier isAnyStuck = () -> false;
     private @Nullable Writer writer;
@@ -61,8 +75,15 @@ public final class RollbackLog {
         void shown();
     }
 
-    /** What an earlier process has left of programs that it did not end. */
-    public record Leftover(SequencedMap<Key, Row> rows, DotSet events) {}
+    /**
+     * What an earlier process has left of programs that it did not end.
+     *
+     * @param rows those of the entries, which are newer than all segments
+     * @param segments their engine keys, from the first to the last
+     */
+    public record Leftover(SequencedMap<Key, Row> rows, List<byte[]> segments, DotSet events) {}
+
+    private record Spilled(long program, int number, byte[] encoded) {}
 
     private static final class Entry {
         final List<Dot> events = new ArrayList<>(1);
@@ -72,8 +93,29 @@ public final class RollbackLog {
         boolean isChanged;
     }
 
-    /** @param first its first event at this replica */
-    private record Open(Dot first, LinkedHashMap<Key, Entry> entries) {}
+    private static final class Open {
+        /** Its first event at this replica. */
+        final Dot first;
+
+        final long number;
+        final LinkedHashMap<Key, Entry> entries = new LinkedHashMap<>();
+
+        /** The numbers of those segments of the program that have rows of this replica. */
+        final BitSet segments = new BitSet(0);
+
+        DotSet spilledEvents = DotSet.EMPTY;
+
+        Open(Dot first, long number) {
+            this.first = first;
+            this.number = number;
+        }
+
+        DotSet eventsOfEntries() {
+            return DotSet.of(entries.sequencedValues().stream()
+                    .flatMap(entry -> entry.events.stream())
+                    .toList());
+        }
+    }
 
     /** The changes until {@link #endWrite} are those of this program. */
     public void beginWrite(Writer program) {
@@ -123,13 +165,13 @@ public final class RollbackLog {
 
     /** The oldest event of an open program; null if there is none. */
     public @Nullable Dot firstEvent() {
-        return open.isEmpty() ? null : open.firstEntry().getValue().first;
+        return open.isEmpty() ? firstLeftOver : open.firstEntry().getValue().first;
     }
 
     /** An event is staged. The change of its row follows. */
     void event(Dot dot, Key row) {
         if (writer != null) {
-            Entry entry = open.computeIfAbsent(writer, _ -> new Open(dot, new LinkedHashMap<>()))
+            Entry entry = open.computeIfAbsent(writer, _ -> new Open(dot, ++programs))
                     .entries
                     .computeIfAbsent(row, _ -> new Entry());
             entry.events.add(dot);
@@ -172,9 +214,7 @@ public final class RollbackLog {
     /** Adds events that have left the base of the clock to the earlier rows, except those of each row's program. */
     public void cover(DotSet events) {
         for (Open program : open.sequencedValues()) {
-            DotSet others = events.minus(DotSet.of(program.entries.sequencedValues().stream()
-                    .flatMap(entry -> entry.events.stream())
-                    .toList()));
+            DotSet others = events.minus(program.eventsOfEntries()).minus(program.spilledEvents);
             for (Entry entry : program.entries.sequencedValues()) {
                 entry.before =
                         new Row(entry.before.leaves(), entry.before.context().union(others));
@@ -183,23 +223,61 @@ public final class RollbackLog {
         }
     }
 
-    /** Forgets a program with the next batch. Returns its rows as they were before it. */
+    /** Forgets a program with the next batch. Returns the rows of its entries as they were before them. */
     public SequencedMap<Key, Row> end(Writer program) {
-        SequencedMap<Key, Row> rows = new LinkedHashMap<>();
         Open gone = open.remove(program);
-        if (gone != null) {
-            gone.entries.forEach((row, entry) -> {
-                rows.put(row, entry.before);
-                openKeys.remove(ownerOf(row));
-                if (entry.isStored) {
-                    ended.add(row);
-                }
-            });
+        if (gone == null) {
+            return new LinkedHashMap<>();
+        } else if (!gone.segments.isEmpty()) {
+            gone.segments.stream().forEach(number -> endedSegments.add(keys -> keys.undoSegment(gone.number, number)));
         }
+        return takeEntries(gone);
+    }
+
+    private SequencedMap<Key, Row> takeEntries(Open program) {
+        SequencedMap<Key, Row> rows = new LinkedHashMap<>();
+        program.entries.forEach((row, entry) -> {
+            rows.put(row, entry.before);
+            openKeys.remove(ownerOf(row));
+            if (entry.isStored) {
+                ended.add(row);
+            }
+        });
+        program.entries.clear();
         return rows;
     }
 
-    /** Reads the entries that the engine has. The next batch deletes them. */
+    /** Has the next batch store the entries of a program as the segment with this number, if there are any. */
+    public void spill(Writer program, int number) {
+        Open its = open.get(program);
+        if (its != null && !its.entries.isEmpty()) {
+            DotSet events = its.eventsOfEntries();
+            its.spilledEvents = its.spilledEvents.union(events);
+            its.segments.set(number);
+            spilled.add(new Spilled(its.number, number, new UndoSegment(takeEntries(its), events).encode()));
+        }
+    }
+
+    /** The events in the segments of a program. */
+    public DotSet spilledEvents(Writer program) {
+        Open its = open.get(program);
+        return its == null ? DotSet.EMPTY : its.spilledEvents;
+    }
+
+    /** The rows as they were before a segment of a program, which the engine must have. */
+    public SequencedMap<Key, Row> rowsBefore(Writer program, int segment, View view, EngineKeys keys) {
+        Open its = open.get(program);
+        return its == null || !its.segments.get(segment)
+                ? new LinkedHashMap<>()
+                : rowsBefore(keys.undoSegment(its.number, segment), view);
+    }
+
+    /** The same for the segment with this engine key. */
+    public static SequencedMap<Key, Row> rowsBefore(byte[] segment, View view) {
+        return UndoSegment.decode(view.get(segment)).rows();
+    }
+
+    /** Reads what the engine has. The event log keeps all records from its events on, until it {@link #end ends}. */
     public Leftover recover(View view, EngineKeys keys) {
         SequencedMap<Key, Row> rows = new LinkedHashMap<>();
         DotSet events = DotSet.EMPTY;
@@ -214,19 +292,37 @@ public final class RollbackLog {
         } catch (MalformedException e) {
             throw new EngineException("an entry of the rollback log is damaged: " + e.getMessage(), e);
         }
-        ended.addAll(rows.sequencedKeySet());
-        return new Leftover(rows, events);
+        List<byte[]> segments = new ArrayList<>(0);
+        try (Cursor stored = view.scan(keys.undoEnd(), keys.undoSegmentsEnd())) {
+            while (stored.next()) {
+                segments.add(stored.key());
+                events = events.union(UndoSegment.decode(stored.value()).events());
+            }
+        }
+        firstLeftOver = events.isEmpty() ? null : new Dot(events.actorAt(0), events.boundAt(0, 0));
+        return new Leftover(rows, segments, events);
     }
 
-    /** Whether the next batch deletes entries. New entries always come with the changes of their rows. */
-    boolean hasEnded() {
-        return !ended.isEmpty();
+    /** Has the next batch delete what an earlier process has left. */
+    public void end(Leftover left) {
+        ended.addAll(left.rows.sequencedKeySet());
+        left.segments.forEach(segment -> endedSegments.add(_ -> segment));
+        firstLeftOver = null;
+    }
+
+    /** Whether the next batch has to do more than store new entries, which come with the changes of their rows. */
+    boolean hasChanges() {
+        return !ended.isEmpty() || !spilled.isEmpty() || !endedSegments.isEmpty();
     }
 
     void addTo(Engine.Batch batch, EngineKeys keys) {
-        if (hasEnded()) {
+        if (hasChanges()) {
             ended.forEach(row -> batch.delete(keys.undo(row.bytes())));
             ended.clear();
+            spilled.forEach(each -> batch.put(keys.undoSegment(each.program, each.number), each.encoded));
+            spilled.clear();
+            endedSegments.forEach(segment -> batch.delete(segment.apply(keys)));
+            endedSegments.clear();
         }
         if (hasOpenPrograms()) {
             open.forEach((program, its) -> {

@@ -98,7 +98,7 @@ public final class Staging {
                 && events.isEmpty()
                 && named.isEmpty()
                 && restated.isEmpty()
-                && !rollbackLog.hasEnded();
+                && !rollbackLog.hasChanges();
     }
 
     /** The row that a key will have, or null when it is not changed. */
@@ -150,7 +150,7 @@ public final class Staging {
         return events.size();
     }
 
-    void forEachEvent(BiConsumer<Key, Dot> action) {
+    public void forEachEvent(BiConsumer<Key, Dot> action) {
         events.forEach(event -> action.accept(event.key, event.dot));
     }
 

@@ -1,0 +1,125 @@
+package io.dotkv.storage.commit;
+
+import io.dotkv.storage.api.PackedWrites;
+import org.jspecify.annotations.Nullable;
+import io.dotkv.storage.api.Outcome;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import io.dotkv.storage.api.ProgramId;
+import io.dotkv.storage.api.BatchCall;
+import java.util.List;
+import io.dotkv.storage.assigned.StorageState;
+import io.dotkv.storage.program.StagedProgram;
+import io.dotkv.storage.api.BatchId;
+import java.util.LinkedHashSet;
+import java.util.Objects;
+import io.dotkv.storage.program.StagedPrograms;
+import io.dotkv.storage.replica.Replica;
+import io.dotkv.storage.api.Refusal;
+import io.dotkv.storage.shard.Task;
+
+/** Makes a segment of the writes that a program has in memory. It runs at all shards of the program. */
+final class SpillTask implements Task {
+    private final HomeBatches home;
+    private final StorageState state;
+    private final BatchCall.SpillProgram call;
+    private final StagedProgram program;
+    private final CompletableFuture<Outcome<Boolean>> answer = new CompletableFuture<>();
+    private boolean isStaged;
+
+    private SpillTask(HomeBatches home, StorageState state, BatchCall.SpillProgram call, StagedProgram program) {
+        this.home = home;
+        this.state = state;
+        this.call = call;
+        this.program = program;
+    }
+
+    static CompletionStage<Outcome<Boolean>> start(HomeBatches home, StorageState state, BatchCall.SpillProgram call) {
+        StagedPrograms programs = home.ports().programs();
+        StagedProgram program = programs.renew(call.holder());
+        if (program == null) {
+            return CompletableFuture.completedFuture(Outcome.done(false));
+        }
+        SpillTask task = new SpillTask(home, state, call, program);
+        programs.rounds().insist(task, new LinkedHashSet<>(program.replicas().sequencedValues()));
+        return task.answer;
+    }
+
+    /**
+     * Stages the next segment of a program, unless it has no writes in memory.
+     *
+     * @param isBatched whether other replicas need the writes
+     * @return false if an open key cannot be sealed, so that the program has to be undone
+     */
+    static boolean spill(HomeBatches home, StagedProgram program, ProgramId id, boolean isBatched) {
+        BatchPorts ports = home.ports();
+        if (!ports.sealKeys(program, (_, _) -> {})) {
+            return false;
+        }
+        List<PackedWrites.Write> writes = program.writes().all();
+        if (writes.isEmpty()) {
+            return true;
+        }
+        BatchId batch = isBatched ? Objects.requireNonNullElseGet(program.batch(), home::nextId) : null;
+        if (batch != null) {
+            SegmentStore store = ports.held().segments();
+            var _ = store.add(batch, program.segments(), List.of(PackedWrites.joining(writes).encode()));
+            store.keepWhile(batch, program::isUndecided);
+        }
+        ports.programs().spill(program, id, batch);
+        return true;
+    }
+
+    @Override
+    public long sizeBytes() {
+        return 0;
+    }
+
+    @Override
+    public boolean needsSync() {
+        return false;
+    }
+
+    @Override
+    public boolean isLong() {
+        return true;
+    }
+
+    @Override
+    public boolean awaitsWrite() {
+        return isStaged;
+    }
+
+    @Override
+    public @Nullable Replica stage() {
+        boolean isSound = program.isOpenFor(call.holder())
+                && program.isMeantBy(call.program(), call.writes())
+                && (program.segments() == 0 || call.isBatched() == (program.batch() != null));
+        if (isSound && home.ports().held().segments().hasRoomForRows(program.batch(), program.heldBytes())) {
+            isStaged = spill(home, program, call.program(), call.isBatched());
+            isSound = isStaged;
+        }
+        if (!isSound) {
+            home.ports().programs().undo(program);
+        }
+        if (!isStaged) {
+            answer.complete(Outcome.done(false));
+        }
+        return null;
+    }
+
+    @Override
+    public void durable() {
+        answer.complete(Outcome.done(true));
+    }
+
+    @Override
+    public void failed(String reason) {
+        answer.complete(Outcome.unknown(reason));
+    }
+
+    @Override
+    public void refused(Refusal.Reason reason, String detail) {
+        answer.complete(Outcome.refused(state.refuseHere(reason, detail)));
+    }
+}
