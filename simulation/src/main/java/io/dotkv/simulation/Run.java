@@ -3,6 +3,7 @@ package io.dotkv.simulation;
 import io.dotkv.kernel.PartitionRule;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.SeededRandom;
+import io.dotkv.replication.api.StagedWrites;
 import io.dotkv.simulation.history.FinalState;
 import io.dotkv.simulation.history.Violation;
 import io.dotkv.simulation.machine.SimulatedNode;
@@ -109,7 +110,14 @@ public final class Run {
                 world.random().fork(),
                 world.history(),
                 world.invariants()::violated,
-                place());
+                place(),
+                spillWrites());
+    }
+
+    /** The programs of half of the fresh seeds spill at once. Small seeds keep the default. */
+    private int spillWrites() {
+        int choice = seed < 1 << 20 ? 0 : (int) (seed / 7 % 4);
+        return choice == 1 || choice == 2 ? choice : StagedWrites.MAX_ATOMIC_WRITES;
     }
 
     /** A region with one replica would lose its local writes with a disk, and so does one that is given up. */

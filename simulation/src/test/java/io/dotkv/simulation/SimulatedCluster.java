@@ -15,6 +15,7 @@ import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.replication.api.ContextToken;
 import io.dotkv.replication.api.ReplicationSettings;
 import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.StagedWrites;
 import io.dotkv.simulation.machine.FaultHooks;
 import io.dotkv.simulation.machine.NetworkProfile;
 import io.dotkv.simulation.machine.SimulatedDisk;
@@ -392,7 +393,8 @@ public final class SimulatedCluster implements AutoCloseable {
                 world.random().fork(),
                 world.history(),
                 world.invariants()::violated,
-                new ClientPlace(List.of(node), regions, regions, 0));
+                new ClientPlace(List.of(node), regions, regions, 0),
+                StagedWrites.MAX_ATOMIC_WRITES);
     }
 
     World world() {

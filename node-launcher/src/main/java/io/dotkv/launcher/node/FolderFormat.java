@@ -23,7 +23,7 @@ import java.util.Optional;
  */
 final class FolderFormat {
     /** A release raises this number if it writes anything to disk that the release before cannot read. */
-    static final int CURRENT = 8;
+    static final int CURRENT = 9;
 
     private static final List<Service> LAYERS = List.of(Service.STORAGE, Service.CLUSTER);
     private static final int FILE_FORMAT = 1;

@@ -40,7 +40,7 @@ final class UpgradeCheck {
         }
         Optional<ClusterView> saved =
                 SavedView.read(new FileClusterStore(settings.data().resolve("cluster"), false));
-        // The last release can have written the present format of the folder beside members that are too old now.
+        // A folder can have got the present format while the members that are too old were down.
         boolean isCurrent = FolderFormat.isCurrent(settings.data());
         List<NodeId> tooOld = saved.filter(view -> !isCurrent || !view.tooOld().isEmpty())
                 .map(view -> SavedView.blocking(view, runningFormats(view, channels)))

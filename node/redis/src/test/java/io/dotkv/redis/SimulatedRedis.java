@@ -48,6 +48,7 @@ import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.RequestContext;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.RunCommands;
+import io.dotkv.replication.api.SpillCommands;
 import io.dotkv.replication.batch.BatchingApi;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PartitionClock;
@@ -107,6 +108,7 @@ public final class SimulatedRedis implements AutoCloseable {
     private int commits;
     private boolean areBusesStalled;
     private boolean losesNextCommit;
+    private boolean refusesSpills;
     private int undoneCommit;
     private Predicate<Command> isLost = _ -> false;
     private Predicate<Command> isDelayed = _ -> false;
@@ -210,6 +212,11 @@ public final class SimulatedRedis implements AutoCloseable {
     /** After so many further commits of programs, one is undone as by a change of the home. */
     public void undoCommitAfter(int others) {
         undoneCommit = commits + others + 1;
+    }
+
+    /** From now on, homes have no room for the segments of large programs. */
+    public void refuseSpills() {
+        refusesSpills = true;
     }
 
     /** The next commit of a program does not arrive, and has an unknown outcome. */
@@ -345,6 +352,11 @@ public final class SimulatedRedis implements AutoCloseable {
             @Override
             public <R> CompletionStage<Result<R>> execute(RequestContext context, Operation<R> operation) {
                 operations[node]++;
+                if (refusesSpills && operation instanceof SpillCommands) {
+                    @SuppressWarnings("unchecked") // A spill gives a Boolean.
+                    R isSpilled = (R) Boolean.FALSE;
+                    return Result.done(isSpilled);
+                }
                 commits += operation instanceof CommitCommands ? 1 : 0;
                 if (operation instanceof CommitCommands commit && commits == undoneCommit) {
                     commit.epochs().broken();

@@ -1,11 +1,9 @@
 package io.dotkv.replication.api;
 
-import io.dotkv.kernel.Dot;
 import com.google.common.collect.Iterables;
-import java.util.function.Predicate;
-import java.util.function.BiConsumer;
 import io.dotkv.commands.Command;
 import io.dotkv.kernel.Delta;
+import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.storage.api.Execution;
@@ -16,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -161,6 +161,11 @@ public final class StagedWrites {
     /** Whether the writes take less than a sixteenth of what a commit may have. */
     public synchronized boolean isSmall() {
         return size() < MAX_ATOMIC_WRITES / 16 && bytes < MAX_ATOMIC_BYTES / 16;
+    }
+
+    /** Whether the writes take a quarter of what a program may have in memory. */
+    public synchronized boolean isQuarterFull() {
+        return size() >= MAX_ATOMIC_WRITES / 4 || bytes >= MAX_ATOMIC_BYTES / 4;
     }
 
     /** Whether the writes must be spilled or committed before the program goes on. This bounds their memory. */

@@ -18,6 +18,7 @@ import java.util.function.Consumer;
  *
  * @param client their process
  * @param place which nodes they call, and at which level
+ * @param spillWrites at so many writes their programs move to the disk, so that small ones take the path of large ones
  */
 public record ClientPorts(
         SimulationContext world,
@@ -26,18 +27,23 @@ public record ClientPorts(
         RandomSource random,
         History history,
         Consumer<Violation> violations,
-        ClientPlace place) {
+        ClientPlace place,
+        int spillWrites) {
     static final long MILLI = 1_000_000;
+
+    public ClientPorts spillingAt(int writes) {
+        return new ClientPorts(world, client, nodes, random, history, violations, place, writes);
+    }
 
     /** For clients that call only the nodes of one region. */
     ClientPorts in(String region) {
-        return new ClientPorts(world, client, nodes, random, history, violations, place.in(region));
+        return new ClientPorts(world, client, nodes, random, history, violations, place.in(region), spillWrites);
     }
 
     /** For clients that call only one node. */
     ClientPorts at(SimulatedNode node) {
         ClientPlace there = new ClientPlace(List.of(node), place.regions(), place.local(), place.calmRoundTripNanos());
-        return new ClientPorts(world, client, nodes, random, history, violations, there);
+        return new ClientPorts(world, client, nodes, random, history, violations, there, spillWrites);
     }
 
     /** Whether all commands run in one order, because the cluster has no regions. */

@@ -163,7 +163,8 @@ final class RedisSessions {
                     new LocalClientApi(node.replication(), node.clock()),
                     node.clock(),
                     ports.random().fork(),
-                    new DatabaseSettings(ports.place().levelAt(node), operationNanos, 1 << 20, Long.MAX_VALUE),
+                    new DatabaseSettings(ports.place().levelAt(node), operationNanos, 1 << 20, Long.MAX_VALUE)
+                            .spillingAt(ports.spillWrites()),
                     Databases.Listeners.of(lines)));
             sessions.databases().home(node.replication().home());
             LocalReplication replication = node.replication();

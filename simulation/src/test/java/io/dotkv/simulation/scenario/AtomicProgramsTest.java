@@ -846,7 +846,7 @@ class AtomicProgramsTest {
     }
 
     @Test
-    void aScriptBeyondTheLimitIsCommittedInPartsInTheirOrder() {
+    void aScriptBeyondTheMemoryIsUndoneAsAWhole() {
         start(SimulatedCluster.Setup.of(1));
         String half = "v".repeat(1 << 19);
         List<String> lines = new ArrayList<>(List.of("set a first"));
@@ -855,7 +855,7 @@ class AtomicProgramsTest {
         var _ = paused("n1", lines);
         c.node("n1").restart(_ -> {});
 
-        assertThat(run("n1", List.of("get a", "get c"))).containsExactly(Reply.text("first"), Reply.NIL);
+        assertThat(run("n1", List.of("get a", "get c"))).containsExactly(Reply.NIL, Reply.NIL);
     }
 
     /** The record of the first script is obsolete but still on the disk, and the last script has its first key. */

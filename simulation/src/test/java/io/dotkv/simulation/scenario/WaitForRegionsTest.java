@@ -71,6 +71,18 @@ class WaitForRegionsTest {
     }
 
     @Test
+    void itWaitsUntilPullsHaveBroughtAProgramThatHasSpilled() {
+        try (SimulatedCluster c = SimulatedCluster.ofRegions("eu=3,us=3")) {
+            Connection client = new Connection(c, c.node("eu1"));
+
+            assertThat(client.call("RPUSH a" + " x".repeat(17_000), "WAIT 5 0")).isEqualTo(Reply.of(5));
+
+            assertThat(client.tookNanos).isLessThan(SECOND);
+            assertThat(new Connection(c, c.node("us2")).call("LLEN a")).isEqualTo(Reply.of(17_000));
+        }
+    }
+
+    @Test
     void itAnswersAtOnceInATransactionAndEndsWithItsConnection() {
         try (SimulatedCluster c = SimulatedCluster.ofRegions("eu=1,us=1")) {
             Connection client = new Connection(c, c.node("eu1"));

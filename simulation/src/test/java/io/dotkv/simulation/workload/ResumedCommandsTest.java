@@ -6,12 +6,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.testkit.Soak;
+import io.dotkv.simulation.ScriptedNode;
 import io.dotkv.simulation.SimulatedCluster;
+import io.dotkv.simulation.TamperedStorage;
+import io.dotkv.simulation.machine.FaultHooks;
 import io.dotkv.simulation.machine.SimulatedDisk;
 import io.dotkv.simulation.redis.Pipeline;
 import io.dotkv.simulation.redis.PipelineAnswer;
+import io.dotkv.storage.api.BatchCall;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Storage;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -25,12 +32,15 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The home n1 fails when a command of a client at n2 has committed its first changes of the key {@code k}. */
+/**
+ * The home n1 has no room for segments, so a large command of a client at n2 commits several times. The home fails when
+ * that command has committed its first changes of the key {@code k}.
+ */
 @Tag("simulation")
 class ResumedCommandsTest {
 
     /** The preparation, the command with the reads that follow it, and their replies. */
-    private static final List<String> CASES = """
+    static final List<String> CASES = """
             DEL k | RPUSH k MANY;LINDEX k 1500;LINDEX k -1 | 17000 1500 16999
             RPUSH s LARGE | RENAME s k;LLEN k;EXISTS s | 200 0
             SADD k 5 9000 | SADD k MANY;SCARD k | 16998 17000
@@ -41,7 +51,16 @@ class ResumedCommandsTest {
             """.lines().toList();
 
     @AutoClose
-    private final SimulatedCluster c = SimulatedCluster.of(3);
+    private final SimulatedCluster c =
+            SimulatedCluster.of(SimulatedCluster.Setup.of(3).with(new FaultHooks() {
+                @Override
+                public Storage storage(NodeId node, Storage real) {
+                    return new TamperedStorage(real)
+                            .on(
+                                    BatchCall.SpillProgram.class,
+                                    _ -> CompletableFuture.completedFuture(Outcome.done(false)));
+                }
+            }));
 
     private final RedisSessions sessions = new RedisSessions(c.clientAt("n3"), 5 * SECOND, true);
 
@@ -57,55 +76,11 @@ class ResumedCommandsTest {
         CompletableFuture<String> replies = begin(parts[0], parts[1]);
         c.pass(turn * MILLI / 2);
         assertThat(replies).isNotDone();
-        failHome(turn);
+        failHome(c, turn);
         assertThat(c.await(replies)).isEqualTo(parts[2]);
     }
 
-    static IntStream turns() {
-        return IntStream.range(0, Soak.size(2, 15));
-    }
-
-    /** Each round counts in {@code k} and in a new key. Beyond 10,000 groups, the transaction has no latches. */
-    @ParameterizedTest
-    @MethodSource("turns")
-    void aLargeTransactionGoesOnAndRunsEachCommandOnce(int turn) {
-        int rounds = turn % 3 == 2 ? 10_500 : 7_000;
-        c.commanded(numbered(rounds, "c#").split(" "));
-        CompletableFuture<String> replies = begin("DEL k", "MULTI;" + numbered(rounds, "INCR k;INCR c#;", "") + "EXEC");
-        c.pass(turn * MILLI);
-        assertThat(replies).isNotDone();
-
-        failHome(turn);
-
-        assertThat(c.await(replies)).isEqualTo(numbered(rounds + 1, "# 1").substring("0 1 ".length()));
-        assertThat(c.await(send("GET k;GET c0;GET c" + (rounds - 1)))).isEqualTo(rounds + " 1 1");
-    }
-
-    /** Another client may have seen the field expired during the takeover. */
-    @Test
-    void aResumedTransactionRenewsNoField() {
-        CompletableFuture<String> reply =
-                begin("HSET s f v", "MULTI;" + numbered(13_000, "INCR k;", "") + "HEXPIRE s 1000 FIELDS 1 f;EXEC");
-
-        c.node("n1").kill();
-
-        assertThat(c.await(reply)).startsWith("UNKNOWN");
-        assertThat(c.await(send("HTTL s FIELDS 1 f"))).isEqualTo("-1");
-    }
-
-    @Test
-    void aResumedTransactionRenewsNoKeyThatHasExpiredInBetween() {
-        CompletableFuture<String> reply =
-                begin("SET s v PX 4000", "MULTI;" + numbered(13_000, "INCR k;", "") + "PERSIST s;EXEC");
-
-        c.node("n1").kill();
-
-        assertThat(c.await(reply)).startsWith("UNKNOWN");
-        c.pass(5 * SECOND);
-        assertThat(c.await(send("EXISTS s"))).isEqualTo("0");
-    }
-
-    private void failHome(int turn) {
+    static void failHome(SimulatedCluster c, int turn) {
         switch (turn % 5) {
             case 0 -> c.node("n1").kill();
             case 1 -> c.cut("n1", "n2", "n3");
@@ -152,12 +127,16 @@ class ResumedCommandsTest {
     }
 
     private CompletableFuture<String> send(String node, String lines) {
+        return send(sessions, c.node(node), lines);
+    }
+
+    static CompletableFuture<String> send(RedisSessions sessions, ScriptedNode node, String lines) {
         List<String> all = Stream.of(lines.split(";", -1))
                 .map(line -> Stream.of(line.split(" ", -1))
                         .map(ResumedCommandsTest::expanded)
                         .collect(Collectors.joining(" ")))
                 .toList();
-        return sessions.run(c.node(node).machine(), new Pipeline(0, all, _ -> {}).requests())
+        return sessions.run(node.machine(), new Pipeline(0, all, _ -> {}).requests())
                 .thenApply(
                         replies -> String.join(" ", PipelineAnswer.of(replies).words()))
                 .toCompletableFuture();
@@ -177,7 +156,7 @@ class ResumedCommandsTest {
         return numbered(count, pattern, " ");
     }
 
-    private static String numbered(int count, String pattern, String separator) {
+    static String numbered(int count, String pattern, String separator) {
         return IntStream.range(0, count)
                 .mapToObj(number -> pattern.replace("#", Integer.toString(number)))
                 .collect(Collectors.joining(separator));

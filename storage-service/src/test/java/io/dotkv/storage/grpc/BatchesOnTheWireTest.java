@@ -3,6 +3,7 @@ package io.dotkv.storage.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.protobuf.TextFormat;
 import io.dotkv.commands.CommandId;
@@ -116,6 +117,19 @@ class BatchesOnTheWireTest {
         wire.cross(new BatchCall.Undo(List.of(ID, EARLIER), deadline), true);
         wire.cross(new BatchCall.Drop(List.of(ID), List.of(EARLIER), deadline), true);
         wire.cross(new BatchCall.Open(TERM, EPOCHS, RECEIPTS, 14, deadline), true);
+    }
+
+    @Test
+    void theCallsAboutSegmentsCross() {
+        CommandBatch large = CommandBatch.of(
+                ID, TERMS, 7, new CommandBatch.Segments(3, WRITE, ImmutableSet.of(WRITE.key())), RECEIPTS);
+        List<Bytes> segments = List.of(CallsOnTheWireTest.WRITES.encode(), Bytes.utf8("next"));
+
+        wire.cross(new BatchCall.SpillProgram(-3, CallsOnTheWireTest.PROGRAM, 2, true, deadline), true);
+        wire.cross(new BatchCall.FetchSegments(ID, 1, deadline), segments);
+        wire.cross(new BatchCall.StoreSegments(ID, 1, segments, true, deadline), 3);
+        wire.cross(new BatchCall.Restore(7, large, deadline), true);
+        wire.cross(new BatchCall.ListHeld(deadline), List.of(new BatchCall.HeldHeader(large.header(), true, false, 1)));
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.dotkv.redis.program;
 
-import io.dotkv.replication.api.StagedWrites;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Executed;
@@ -8,6 +7,7 @@ import io.dotkv.commands.Reply;
 import io.dotkv.commands.verbs.Removal;
 import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Key;
+import io.dotkv.replication.api.StagedWrites;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,11 +22,11 @@ import org.jspecify.annotations.Nullable;
  * give way in a deadlock.
  *
  * <p>An <i>atomic</i> run has one home. It commits once whatever its size, because it <i>spills</i> its changes to the
- * disk of that home. Where that is not possible, it commits whenever its memory is full. Any other run has a part at each home, and a fault during its commit can leave
- * only some parts. Such a script's removals of elements, as by {@code LPOP}, are
- * {@linkplain PostponedRemovals postponed}: the script gets the reply at once, but the elements are removed after its
- * other changes, with a second commit. So if it moves an element to another key, a fault can leave the element in both
- * keys, but cannot lose it.
+ * disk of that home. Where that is not possible, it commits whenever its memory is full. Any other run has a part at
+ * each home, and a fault during its commit can leave only some parts. Such a script's removals of elements, as by
+ * {@code LPOP}, are {@linkplain PostponedRemovals postponed}: the script gets the reply at once, but the elements are
+ * removed after its other changes, with a second commit. So if it moves an element to another key, a fault can leave
+ * the element in both keys, but cannot lose it.
  *
  * <p>The run takes one {@link ProgramStep} at a time, and turns it into an agenda of tasks. It does the tasks in order
  * until a task has a {@link ProgramEffect}, which is something that the caller must do, such as to send commands. The
@@ -362,7 +362,7 @@ public final class ProgramRun {
      */
     public boolean needsSpill(int mostWrites) {
         StagedWrites staged = uncommitted.staged();
-        boolean isDue = hasSpilled || hasLongCommand ? !staged.isSmall() : staged.isFull();
+        boolean isDue = hasLongCommand ? !staged.isSmall() : hasSpilled ? staged.isQuarterFull() : staged.isFull();
         return (isDue || (!isShared && staged.size() >= mostWrites)) && spills() && !hasFailed();
     }
 

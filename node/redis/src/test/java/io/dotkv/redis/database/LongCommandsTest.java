@@ -57,21 +57,45 @@ class LongCommandsTest {
     }
 
     @Test
-    void aPopThatAFaultCutsShortRepliesWhatItHasRemoved() {
+    void aPopThatAFaultCutsShortRemovesNothing() {
         client.call("RPUSH q" + many(at -> "j"));
         AtomicInteger steps = new AtomicInteger();
         redis.loseCommands(
-                step -> step.verb().equals(Verbs.LPOP) && names(step, "1000") && steps.incrementAndGet() > 2);
+                step -> step.verb().equals(Verbs.LPOP) && names(step, "1000") && steps.incrementAndGet() > 12);
+
+        assertThat(client.call("LPOP q " + MANY)).startsWith("-TRYAGAIN");
+
+        client.expect("LLEN q > " + MANY);
+    }
+
+    @Test
+    void aLargeRenameCommitsOnceAndRunsAgainIfThatIsUndone() {
+        client.call("RPUSH q" + many(at -> at + "x".repeat(300)));
+        int before = redis.commits();
+        redis.undoCommitAfter(0);
+
+        client.expect("RENAME q r > OK\nEXISTS q > 0\nLLEN r > " + MANY);
+        assertThat(redis.commits() - before).isEqualTo(2);
+    }
+
+    @Test
+    void withoutSpillsAPopThatAFaultCutsShortRepliesWhatItHasRemoved() {
+        redis.refuseSpills();
+        client.call("RPUSH q" + many(at -> "j"));
+        AtomicInteger steps = new AtomicInteger();
+        redis.loseCommands(
+                step -> step.verb().equals(Verbs.LPOP) && names(step, "1000") && steps.incrementAndGet() > 12);
 
         client.send("LPOP q " + MANY);
 
-        assertThat(((Reply.Items) client.reply()).items()).hasSize(2_000);
-        client.expect("LLEN q > 15000");
+        assertThat(((Reply.Items) client.reply()).items()).hasSize(12_000);
+        client.expect("LLEN q > 5000");
     }
 
     /** The second commit is the last, and has the delete of the source. */
     @Test
-    void aLargeRenameRepeatsTheWritesOfAnUndoneCommit() {
+    void withoutSpillsALargeRenameRepeatsTheWritesOfAnUndoneCommit() {
+        redis.refuseSpills();
         client.call("RPUSH q" + many(at -> at + "x".repeat(300)));
         int before = redis.commits();
         redis.undoCommitAfter(1);
@@ -82,23 +106,26 @@ class LongCommandsTest {
     }
 
     @Test
-    void aPopWhoseStepPicksOtherMembersTheSecondTimeLosesNone() {
+    void withoutSpillsAPopWhoseStepPicksOtherMembersTheSecondTimeLosesNone() {
+        redis.refuseSpills();
         client.call("SADD s" + many(at -> "m" + at));
         redis.undoCommitAfter(1);
 
         client.send("SPOP s " + (MANY - 1));
 
-        assertThat(((Reply.Items) client.reply()).items()).hasSize(1_000);
-        client.expect("SCARD s > " + (MANY - 1_000));
+        int popped = ((Reply.Items) client.reply()).items().size();
+        assertThat(popped).isBetween(1_000, MANY / 2);
+        client.expect("SCARD s > " + (MANY - popped));
     }
 
     @Test
-    void afterAFaultTheErrorTellsWhetherAnythingStays() {
-        redis.loseCommands(step -> step.verb().equals(Verbs.RPUSH) && (names(step, "a0") || names(step, "b2500")));
+    void withoutSpillsTheErrorAfterAFaultTellsWhetherAnythingStays() {
+        redis.refuseSpills();
+        redis.loseCommands(step -> step.verb().equals(Verbs.RPUSH) && (names(step, "a0") || names(step, "b12500")));
 
         assertThat(client.call("RPUSH small" + many(at -> "a" + at))).startsWith("-TRYAGAIN");
         assertThat(client.call("RPUSH large" + many(at -> "b" + at)))
                 .startsWith("-UNKNOWN The command was applied in part.");
-        client.expect("LLEN small > 0\nLLEN large > 2000");
+        client.expect("LLEN small > 0\nLLEN large > 12000");
     }
 }

@@ -119,13 +119,23 @@ class ProgramReceiptsTest {
     }
 
     @Test
+    void aProgramThatSpillsGetsItsReply() {
+        assertThat(execLosing(FromHome.Ended.class, "INCR n", LONG_PUSH, "INCR n"))
+                .isEqualTo("[1, 30000, 2]");
+
+        client.expect("GET n > 2");
+    }
+
+    @Test
     void aProgramWithSeveralCommitsRunsAgainUntilItsTicketIsWaived() {
+        redis.refuseSpills();
         assertThat(execLosing(FromHome.Waive.class, "INCR n", LONG_PUSH, "INCR n"))
                 .isEqualTo("[1, 30000, 2]");
     }
 
     @Test
     void aProgramWithSeveralCommitsIsUnknownAfterwards() {
+        redis.refuseSpills();
         assertThat(execLosing(FromHome.Ended.class, "INCR n", LONG_PUSH, "INCR n"))
                 .startsWith("-UNKNOWN");
 
@@ -151,6 +161,7 @@ class ProgramReceiptsTest {
 
     @Test
     void aLongCommandTakesEffectOnceWhicheverStepIsUndone() {
+        redis.refuseSpills();
         String push = "RPUSH list" + " x".repeat(17_000);
         redis.undoCommitAfter(0);
         assertThat(client.call(push)).isEqualTo("17000");

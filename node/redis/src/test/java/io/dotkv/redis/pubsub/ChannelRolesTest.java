@@ -5,14 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dotkv.bus.Bus;
 import io.dotkv.bus.BusPorts;
 import io.dotkv.bus.Topic;
-import io.dotkv.commands.Command;
-import io.dotkv.commands.Executed;
+import io.dotkv.commands.KeyEvent;
 import io.dotkv.commands.Reply;
-import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.HeapPool;
-import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.ports.SeededRandom;
 import io.dotkv.kernel.simulated.SimulatedTime;
@@ -146,13 +143,7 @@ final class ChannelRolesTest {
     }
 
     private void set(String key) {
-        events.listener(sessions.commands())
-                .changed(
-                        0,
-                        Command.of(Verbs.named("set"), Key.of(key), Bytes.EMPTY),
-                        new Executed(Reply.OK, Executed.Effect.CHANGED, 1),
-                        "set",
-                        null);
+        events.listener(sessions.commands()).publish(0, Bytes.utf8(key), KeyEvent.SET, null);
     }
 
     @Test

@@ -1,0 +1,44 @@
+package io.dotkv.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dotkv.launcher.RespClient;
+import java.io.IOException;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The home n1 is killed while it runs a script that has spilled. */
+@Tag("acceptance")
+@Nodes(3)
+final class LargeScriptTest {
+    /** The writes count as more than 16 MiB. The reads at the end leave time for the kill. */
+    private static final String SCRIPT = """
+            local run = redis.call('INCR', KEYS[1])
+            for at = 1, 300 do redis.call('HSET', KEYS[2], at, string.rep('x', 40000)) end
+            redis.call('EXISTS', 'spilled')
+            for at = 1, 5000 do redis.call('HLEN', KEYS[2]) end
+            return run
+            """;
+
+    @Test
+    void theScriptRunsOnceAndAnotherClientSeesNoPartOfIt() throws IOException {
+        try (RunningCluster cluster = new RunningCluster(
+                        3, node -> node.withRedis().withDefaultDeadline().start());
+                RespClient monitor = cluster.node(2).connectRedis();
+                RespClient client = cluster.node(2).connectRedis();
+                RespClient other = cluster.node(3).connectRedis()) {
+            assertThat(monitor.text("MONITOR")).isEqualTo("OK");
+            client.send("EVAL", SCRIPT, 2, "runs", "hash");
+            while (!String.valueOf(monitor.read()).contains("\"EXISTS\" \"spilled\"")) {
+                Thread.onSpinWait();
+            }
+
+            cluster.node(1).kill();
+
+            assertThat(other.call("HLEN", "hash")).isIn(0L, 300L);
+            assertThat(client.read()).isEqualTo(1L);
+            assertThat(other.text("GET", "runs")).isEqualTo("1");
+            assertThat(other.call("HLEN", "hash")).isEqualTo(300L);
+        }
+    }
+}
