@@ -1,5 +1,10 @@
 package io.dotkv.redis.blocking;
 
+import java.util.LinkedHashSet;
+import java.util.ArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.Set;
+import io.dotkv.commands.Reply;
 import com.google.common.collect.Lists;
 import io.dotkv.commands.Command;
 import io.dotkv.kernel.Key;
@@ -42,10 +47,12 @@ final class SharedRead {
             return CompletableFuture.completedFuture(null);
         }
         if (alike == null) {
-            alike = waiters.stream()
-                    .filter(each -> each.plainRead() != null && !each.hasReply())
-                    .collect(Collectors.groupingBy(
-                            each -> readOf(each).readsOf(key), HashMap::new, Collectors.toList()));
+            alike = new HashMap<>();
+            for (Waiter each : waiters) {
+                if (each.plainRead() != null && !each.hasReply()) {
+                    alike.computeIfAbsent(readOf(each).readsOf(key), _ -> new ArrayList<>()).add(each);
+                }
+            }
         }
         List<Waiter> others = Objects.requireNonNullElse(alike.remove(done.readsOf(key)), List.of());
         Iterator<List<Waiter>> rest = Lists.partition(others, READERS_AT_ONCE).iterator();
@@ -56,16 +63,36 @@ final class SharedRead {
 
     private static CompletionStage<?> serveSome(Waiter first, List<Waiter> readers) {
         StreamRead done = readOf(first);
-        List<Command> looks = readers.stream()
-                .flatMap(each -> readOf(each).looksBeside(done))
-                .distinct()
-                .limit(MOST_LOOKS)
-                .toList();
-        return first.findEmpty(looks)
-                .thenCompose(empty -> CompletableFuture.allOf(readers.stream()
-                        .filter(each -> each.isStrict() == first.isStrict())
-                        .map(each -> each.answerFrom(done, empty))
-                        .toArray(CompletableFuture<?>[]::new)));
+        Set<Command> looks = new LinkedHashSet<>();
+        for (Waiter each : readers) {
+            if (readOf(each).hasSeveralReads() && looks.size() < MOST_LOOKS) {
+                readOf(each).looksBeside(done).limit(MOST_LOOKS - looks.size()).forEach(looks::add);
+            }
+        }
+        return first.findEmpty(List.copyOf(looks)).thenCompose(empty -> answerAll(first, readers, empty));
+    }
+
+    /** The readers of only this stream all get the same reply. */
+    private static CompletionStage<?> answerAll(Waiter first, List<Waiter> readers, Set<Command> empty) {
+        CompletableFuture<Boolean> served = new CompletableFuture<>();
+        AtomicInteger left = new AtomicInteger(readers.size());
+        Runnable onEnd = () -> {
+            if (left.decrementAndGet() == 0) {
+                served.complete(true);
+            }
+        };
+        Reply common = null;
+        for (Waiter each : readers) {
+            StreamRead read = readOf(each);
+            Reply reply = common != null && !read.hasSeveralReads() ? common : read.replyFrom(readOf(first), empty);
+            common = read.hasSeveralReads() ? common : reply;
+            if (reply == null || each.isStrict() != first.isStrict()) {
+                onEnd.run();
+            } else {
+                each.answerWith(reply, onEnd);
+            }
+        }
+        return served;
     }
 
     private static StreamRead readOf(Waiter waiter) {

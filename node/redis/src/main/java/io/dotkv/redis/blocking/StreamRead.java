@@ -122,7 +122,13 @@ final class StreamRead implements Pop {
 
     /** Equal for the clients to which one read of this stream gives the same entries. */
     List<Command> readsOf(Key source) {
-        return places().filter(at -> keyAt(at).equals(source)).map(this::readAt).toList();
+        return hasSeveralReads()
+                ? places().filter(at -> keyAt(at).equals(source)).map(this::readAt).toList()
+                : List.of(readAt(0));
+    }
+
+    boolean hasSeveralReads() {
+        return asked.keys().size() > 1;
     }
 
     boolean hasResults() {

@@ -148,34 +148,37 @@ final class Waiter {
     }
 
     /**
-     * Answers an {@code XREAD} from the results of another, if they suffice. The client API is asked first, because the
-     * user may have lost a role or reached a limit during the wait.
+     * Answers an {@code XREAD} from the results of another. The client API is asked first, because the user may have
+     * lost a role or reached a limit during the wait.
      */
-    CompletableFuture<?> answerFrom(StreamRead done, Set<Command> empty) {
-        Reply reply = Objects.requireNonNull(plainRead()).replyFrom(done, empty);
-        return reply == null
-                ? CompletableFuture.completedFuture(null)
-                : CompletableFuture.completedFuture(reply)
-                        .thenComposeAsync(
-                                _ -> {
-                                    CompletionStage<Void> tried = last.thenCompose(_ -> answerIfAllowed(reply));
-                                    last = tried;
-                                    return tried;
-                                },
-                                scheduler()::execute);
+    void answerWith(Reply reply, Runnable onEnd) {
+        scheduler().execute(() -> {
+            CompletableFuture<Boolean> tried = new CompletableFuture<>();
+            CompletionStage<?> before = last;
+            last = tried;
+            var _ = before.whenComplete((_, _) -> answerIfAllowed(reply, () -> {
+                tried.complete(true);
+                onEnd.run();
+            }));
+        });
     }
 
-    private CompletionStage<Void> answerIfAllowed(Reply reply) {
+    private void answerIfAllowed(Reply reply, Runnable onEnd) {
         if (hasReply || session.isClosed()) {
-            return CompletableFuture.completedFuture(null);
+            onEnd.run();
+            return;
         }
-        List<Access> needed = new ArrayList<>();
-        pop.sources().forEach(key -> needed.add(session.caller().access(Access.Role.READ, database, key.bytes())));
-        return session.caller().execute(new Operation.Authorize(needed)).thenAccept(result -> {
-            if (result instanceof Result.Done) {
-                answer(reply);
-            }
-        });
+        List<Access> needed = new ArrayList<>(pop.sources().size());
+        for (Key key : pop.sources()) {
+            needed.add(session.caller().access(Access.Role.READ, database, key.bytes()));
+        }
+        session.caller()
+                .start(new Operation.Authorize(needed), result -> scheduler().execute(() -> {
+                    if (result instanceof Result.Done) {
+                        answer(reply);
+                    }
+                    onEnd.run();
+                }));
     }
 
     Scheduler scheduler() {

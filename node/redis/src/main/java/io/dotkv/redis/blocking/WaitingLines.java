@@ -1,5 +1,7 @@
 package io.dotkv.redis.blocking;
 
+import com.google.common.collect.Iterators;
+import java.util.LinkedHashMap;
 import com.google.common.collect.LinkedHashMultiset;
 import com.google.common.collect.Multiset;
 import io.dotkv.commands.Command;
@@ -81,7 +83,7 @@ public final class WaitingLines implements Databases.Arrivals {
         Line line;
         synchronized (this) {
             line = lines.get(new Awaited(database, key));
-            if (line == null || !line.waiters.getFirst().equals(waiter) || line.isPolled) {
+            if (line == null || !line.first().equals(waiter) || line.isPolled) {
                 return;
             }
             if (lines.size() > FEW_LINES) {
@@ -124,7 +126,9 @@ public final class WaitingLines implements Databases.Arrivals {
         /** Ends when the other nodes know of the line. */
         private final CompletionStage<Void> known;
 
-        private final LinkedHashSet<Waiter> waiters = new LinkedHashSet<>();
+        /** Each with its look. */
+        private final LinkedHashMap<Waiter, Command> waiters = new LinkedHashMap<>();
+
         private final Multiset<Command> looks = LinkedHashMultiset.create(1);
         private int consumers;
         private boolean isPolled;
@@ -145,9 +149,14 @@ public final class WaitingLines implements Databases.Arrivals {
             if (waiter.isConsumer() && consumers++ == 0) {
                 linesWithConsumers++;
             }
-            if (waiters.add(waiter)) {
-                looks.add(waiter.look(awaited.key()));
+            Command look = waiter.look(awaited.key());
+            if (waiters.putIfAbsent(waiter, look) == null) {
+                looks.add(look);
             }
+        }
+
+        Waiter first() {
+            return waiters.firstEntry().getKey();
         }
 
         void polled(boolean isEmpty) {
@@ -160,19 +169,21 @@ public final class WaitingLines implements Databases.Arrivals {
         }
 
         void remove(Waiter waiter) {
-            boolean wasFirst = waiters.getFirst().equals(waiter);
-            if (!waiters.remove(waiter)) {
+            boolean wasFirst = first().equals(waiter);
+            Command look = waiters.remove(waiter);
+            if (look == null) {
                 return;
             }
-            looks.remove(waiter.look(awaited.key()));
+            looks.remove(look);
             if (waiter.isConsumer() && --consumers == 0) {
                 linesWithConsumers--;
             }
             if (waiters.isEmpty()) {
                 lines.remove(awaited);
                 watch.close();
-            } else if (wasFirst) {
-                watch.waitsSince(waiters.getFirst().sinceNanos());
+            } else if (wasFirst && first().plainRead() == null) {
+ // Readers take no turns, so other nodes need not hear of each.
+                watch.waitsSince(first().sinceNanos());
             }
         }
 
@@ -235,10 +246,10 @@ public final class WaitingLines implements Databases.Arrivals {
                 if (round == null) {
                     return;
                 }
-                all = new ArrayList<>(waiters);
+                all = new ArrayList<>(waiters.sequencedKeySet());
                 kinds = looks.elementSet().size();
             }
-            Iterator<Waiter> left = all.iterator();
+            Iterator<Waiter> left = Iterators.filter(all.iterator(), each -> each.plainRead() == null || !each.hasReply());
             SharedRead shared = new SharedRead(awaited.key(), all);
             List<CompletableFuture<?>> caused = new ArrayList<>();
             Set<Command> exhausted = new HashSet<>();
@@ -256,9 +267,6 @@ public final class WaitingLines implements Databases.Arrivals {
 
         private CompletionStage<Boolean> offer(
                 Waiter waiter, Set<Command> exhausted, List<CompletableFuture<?>> caused, SharedRead shared) {
-            if (waiter.plainRead() != null && waiter.hasReply()) {
-                return CompletableFuture.completedFuture(true);
-            }
             Command look = waiter.look(awaited.key());
             if (exhausted.contains(look)) {
                 return CompletableFuture.completedFuture(true);

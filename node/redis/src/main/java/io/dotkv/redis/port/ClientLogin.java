@@ -42,6 +42,7 @@ public final class ClientLogin {
     private Principal principal = Principal.ANONYMOUS;
     private BytesInFlight bytes = BytesInFlight.UNLIMITED;
     private @Nullable Future<?> validity;
+    private volatile @Nullable String peer;
 
     ClientLogin(RedisPort port, OpenConnection connection, Session session, Runnable onExpiry) {
         this.port = port;
@@ -68,8 +69,13 @@ public final class ClientLogin {
     }
 
     public String peer() {
-        String address = connection.from().toString();
-        return address.startsWith("/") ? address.substring(1) : address;
+        String known = peer;
+        if (known == null) {
+            String address = connection.from().toString();
+            known = address.startsWith("/") ? address.substring(1) : address;
+            peer = known;
+        }
+        return known;
     }
 
     /**
