@@ -4,7 +4,8 @@ import java.util.List;
 
 /**
  * Has the home of an atomic program move its staged changes to the disk, so that the program can go on without a
- * commit. The result is false if that is not possible. After a failure, the program must not commit.
+ * commit. The result is false if that is not possible, or not once more, so that the program has to commit them. After
+ * a failure, the program must not commit.
  *
  * @param holder as in {@link CommitCommands}
  */

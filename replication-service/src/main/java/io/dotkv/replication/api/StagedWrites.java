@@ -9,11 +9,13 @@ import io.dotkv.kernel.NodeId;
 import io.dotkv.storage.api.Execution;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +48,7 @@ public final class StagedWrites {
     private final Map<Key, NodeId> origins = new HashMap<>();
     private final boolean isAtomic;
     private final SequencedMap<Key, Dot> lastSpilled = new LinkedHashMap<>();
+    private final Set<NodeId> leftBehind = new HashSet<>(0);
     private int spilledWrites;
     private long spilledBytes;
     private int folded;
@@ -96,6 +99,15 @@ public final class StagedWrites {
         for (Dot event : delta.events()) {
             lastSpilled.merge(key, event, (some, other) -> some.counter() > other.counter() ? some : other);
         }
+    }
+
+    /** Notes a replica that has not taken a segment in time. It gets the further ones only with the commit. */
+    public synchronized void leaveBehind(NodeId replica) {
+        leftBehind.add(replica);
+    }
+
+    public synchronized boolean isLeftBehind(NodeId replica) {
+        return leftBehind.contains(replica);
     }
 
     public synchronized boolean hasSpilled() {

@@ -1,6 +1,5 @@
 package io.dotkv.replication.command;
 
-import io.dotkv.replication.api.SpillCommands;
 import com.google.common.collect.Lists;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
@@ -20,6 +19,7 @@ import io.dotkv.replication.api.IssuedTicket;
 import io.dotkv.replication.api.ProgramTicket;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.RunCommands;
+import io.dotkv.replication.api.SpillCommands;
 import io.dotkv.replication.coordinate.RequestPorts;
 import io.dotkv.replication.epoch.Homes;
 import io.dotkv.replication.route.Topology;
@@ -154,7 +154,7 @@ public final class CommandRequests {
     }
 
     public CompletionStage<Result<Boolean>> spill(SpillCommands spill) {
-        return new ProgramSpill(spill, targetsAt(spill.level())).start();
+        return new ProgramSpill(spill, targetsAt(spill.level()), port).start();
     }
 
     /**

@@ -1,22 +1,34 @@
 package io.dotkv.replication.command;
 
-import io.dotkv.storage.api.BatchCall;
-import java.util.List;
-import io.dotkv.replication.api.StagedWrites;
-import java.util.function.BooleanSupplier;
 import io.dotkv.kernel.Feature;
-import io.dotkv.storage.api.Outcome;
-import io.dotkv.replication.route.Topology;
+import io.dotkv.kernel.NodeId;
+import io.dotkv.replication.api.ProgramEpochs;
+import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.SpillCommands;
+import io.dotkv.replication.api.StagedWrites;
+import io.dotkv.replication.commit.SegmentCopy;
+import io.dotkv.replication.coordinate.RequestPorts;
 import io.dotkv.replication.route.ReplicaClient;
+import io.dotkv.replication.route.Topology;
+import io.dotkv.storage.api.BatchCall;
+import io.dotkv.storage.api.BatchId;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.ProgramId;
+import io.dotkv.storage.api.Refusal;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import io.dotkv.replication.api.Result;
-import io.dotkv.storage.api.ProgramId;
-import io.dotkv.replication.api.ProgramEpochs;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
-/** Carries out a {@link SpillCommands}. */
-record ProgramSpill(SpillCommands request, TopologyTargets targets) {
+/**
+ * Carries out a {@link SpillCommands}, and copies the new segment to the other replicas. So neither the commit nor a
+ * takeover has much left to copy, and the program learns early of a replica without room.
+ */
+record ProgramSpill(SpillCommands request, TopologyTargets targets, RequestPorts port) {
+    private static final long COPY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
      * Whether a program can commit without the deltas of its writes. A batch must be enough for its level, or no other
@@ -39,7 +51,10 @@ record ProgramSpill(SpillCommands request, TopologyTargets targets) {
         if (home == null
                 || !topology.supports(Feature.SEGMENTS)
                 || !needsNoDeltas(
-                        request.epochs(), targets, () -> topology.isAlone(topology.partitionOf(first.delta().key())))) {
+                        request.epochs(),
+                        targets,
+                        () -> topology.isAlone(
+                                topology.partitionOf(first.delta().key())))) {
             return Result.done(false);
         }
         CompletableFuture<Result<Boolean>> result = new CompletableFuture<>();
@@ -51,8 +66,8 @@ record ProgramSpill(SpillCommands request, TopologyTargets targets) {
                         !request.epochs().uses().isEmpty(),
                         request.deadlineNanos()),
                 outcome -> {
-                    if (outcome instanceof Outcome.Done<Boolean>(Boolean isSpilled)) {
-                        result.complete(new Result.Done<>(isSpilled));
+                    if (outcome instanceof Outcome.Done<BatchCall.Spilled>(BatchCall.Spilled spilled)) {
+                        var _ = share(spilled, home).thenAccept(goesOn -> result.complete(new Result.Done<>(goesOn)));
                     } else {
                         request.epochs().broken();
                         result.complete(new Result.NotApplied<>(
@@ -60,5 +75,42 @@ record ProgramSpill(SpillCommands request, TopologyTargets targets) {
                     }
                 });
         return result;
+    }
+
+    /** Tells whether all replicas have had room. */
+    private CompletionStage<Boolean> share(BatchCall.Spilled spilled, ReplicaClient home) {
+        CompletionStage<Boolean> all = CompletableFuture.completedFuture(spilled.segments() > 0);
+        if (spilled.segments() > 0) {
+            request.staged().spilled();
+        }
+        BatchId batch = spilled.batch();
+        if (batch == null) {
+            return all;
+        }
+        Set<ReplicaClient> replicas = new LinkedHashSet<>();
+        request.epochs()
+                .uses()
+                .forEach(use -> replicas.addAll(targets.topology().ranked(use.partition(), request.level())));
+        for (ReplicaClient replica : replicas) {
+            if (!replica.equals(home) && replica.responds() && !request.staged().isLeftBehind(replica.node())) {
+                SegmentCopy copy = new SegmentCopy(
+                        batch, spilled.segments(), home.storage(), replica.storage(), false, port.clock());
+                all = all.thenCombine(hasRoom(copy, replica.node()), Boolean::logicalAnd);
+            }
+        }
+        return all;
+    }
+
+    private CompletionStage<Boolean> hasRoom(SegmentCopy copy, NodeId replica) {
+        CompletableFuture<Outcome<Boolean>> copied = new CompletableFuture<>();
+        port.timers().run(() -> copied.complete(Outcome.unknown("it is slow")), COPY_NANOS);
+        var _ = copy.start().thenAccept(copied::complete);
+        return copied.thenApply(outcome -> {
+            if (!(outcome instanceof Outcome.Done)) {
+                request.staged().leaveBehind(replica);
+            }
+            return !(outcome instanceof Outcome.Refused<Boolean>(Refusal refusal)
+                    && refusal.cause() == Refusal.Cause.STORAGE_FULL);
+        });
     }
 }

@@ -202,7 +202,13 @@ public final class BatchSender {
     }
 
     private void sendSegments(BatchFlight flight, int member, ReplicaClient replica) {
-        var _ = new SegmentCopy(flight.batch.header(), storage, replica.storage(), false, port.clock())
+        var _ = new SegmentCopy(
+                        flight.batch.id(),
+                        flight.batch.header().segments(),
+                        storage,
+                        replica.storage(),
+                        false,
+                        port.clock())
                 .start()
                 .thenAccept(copied -> decide(nowNanos -> {
                     if (copied instanceof Outcome.Done && flights.containsKey(flight.batch.id())) {
@@ -334,7 +340,9 @@ public final class BatchSender {
     /** A replica that has synced without applying a batch has lost it, unless it applies segments meanwhile. */
     private void synced(BatchId id, int member) {
         BatchFlight flight = flights.get(id);
-        if (flight != null && !flight.applied.get(member) && !flight.batch.header().hasSegments()) {
+        if (flight != null
+                && !flight.applied.get(member)
+                && !flight.batch.header().hasSegments()) {
             flight.holders.clear(member);
         }
     }

@@ -1,13 +1,13 @@
 package io.dotkv.replication.commit;
 
-import io.dotkv.storage.api.Storage;
-import io.dotkv.storage.api.BatchHeader;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.replication.epoch.Electorates;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.storage.api.BatchCall;
+import io.dotkv.storage.api.BatchHeader;
 import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.Storage;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
@@ -68,7 +68,7 @@ final class RecoveryCalls {
 
     /** The stage completes on any thread. */
     CompletionStage<Outcome<Boolean>> copySegments(BatchHeader batch, int from, int to) {
-        return new SegmentCopy(batch, storageOf(from), storageOf(to), true, clock).start();
+        return new SegmentCopy(batch.id(), batch.segments(), storageOf(from), storageOf(to), true, clock).start();
     }
 
     private Storage storageOf(int member) {

@@ -1,29 +1,30 @@
 package io.dotkv.replication.commit;
 
-import io.dotkv.storage.api.BatchCall;
-import java.util.List;
-import io.dotkv.kernel.ports.Clock;
-import io.dotkv.storage.api.Outcome;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.CompletionStage;
-import io.dotkv.storage.api.BatchHeader;
-import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.ports.Clock;
+import io.dotkv.replication.route.ReplicaClient;
+import io.dotkv.storage.api.BatchCall;
+import io.dotkv.storage.api.BatchId;
+import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Storage;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Brings a replica those segments of a batch that it lacks, a few at a time.
  *
+ * @param segments how many it is to have
  * @param isKept whether a recovery keeps the batch
  */
-record SegmentCopy(BatchHeader batch, Storage from, Storage to, boolean isKept, Clock clock) {
+public record SegmentCopy(BatchId batch, int segments, Storage from, Storage to, boolean isKept, Clock clock) {
     private static final long CALL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** The stage never fails, and completes on any thread. */
-    CompletionStage<Outcome<Boolean>> start() {
+    public CompletionStage<Outcome<Boolean>> start() {
         CompletableFuture<Outcome<Boolean>> ended = new CompletableFuture<>();
-        if (batch.hasSegments()) {
+        if (segments > 0) {
             store(0, List.of(), ended);
         } else {
             ended.complete(Outcome.done(true));
@@ -31,12 +32,12 @@ record SegmentCopy(BatchHeader batch, Storage from, Storage to, boolean isKept, 
         return ended;
     }
 
-    private void store(int first, List<Bytes> segments, CompletableFuture<Outcome<Boolean>> ended) {
+    private void store(int first, List<Bytes> some, CompletableFuture<Outcome<Boolean>> ended) {
         ReplicaClient.onEnd(
-                to.call(new BatchCall.StoreSegments(batch.id(), first, segments, isKept, deadlineNanos())), outcome -> {
-                    if (!(outcome instanceof Outcome.Done<Integer>(Integer count)) || count >= batch.segments()) {
+                to.call(new BatchCall.StoreSegments(batch, first, some, isKept, deadlineNanos())), outcome -> {
+                    if (!(outcome instanceof Outcome.Done<Integer>(Integer count)) || count >= segments) {
                         ended.complete(outcome.map(_ -> true));
-                    } else if (count <= first && !segments.isEmpty()) {
+                    } else if (count <= first && !some.isEmpty()) {
                         ended.complete(Outcome.unknown("it has lost segments of a batch"));
                     } else {
                         fetch(count, ended);
@@ -45,9 +46,9 @@ record SegmentCopy(BatchHeader batch, Storage from, Storage to, boolean isKept, 
     }
 
     private void fetch(int first, CompletableFuture<Outcome<Boolean>> ended) {
-        ReplicaClient.onEnd(from.call(new BatchCall.FetchSegments(batch.id(), first, deadlineNanos())), outcome -> {
-            if (outcome instanceof Outcome.Done<List<Bytes>>(List<Bytes> segments) && !segments.isEmpty()) {
-                store(first, segments, ended);
+        ReplicaClient.onEnd(from.call(new BatchCall.FetchSegments(batch, first, deadlineNanos())), outcome -> {
+            if (outcome instanceof Outcome.Done<List<Bytes>>(List<Bytes> some) && !some.isEmpty()) {
+                store(first, some, ended);
             } else {
                 ended.complete(Outcome.unknown("the segments of a batch could not be read"));
             }

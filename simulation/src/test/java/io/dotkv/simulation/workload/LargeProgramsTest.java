@@ -60,7 +60,8 @@ class LargeProgramsTest {
 
     private final Map<String, Engine> engines = new TreeMap<>();
     private final Map<Moment, Integer> calls = new EnumMap<>(Moment.class);
-    private Set<String> withoutRoom = Set.of();
+    private Set<String> refusing = Set.of();
+    private Refusal.Cause cause = Refusal.Cause.NONE;
     private boolean losesNews;
     private boolean losesUndoSegments;
 
@@ -116,9 +117,9 @@ class LargeProgramsTest {
                 .on(BatchCall.FetchSegments.class, call -> real.call(count(Moment.COPY, call)))
                 .on(
                         BatchCall.StoreSegments.class,
-                        call -> withoutRoom.contains(node) && !call.isKept()
-                                ? CompletableFuture.completedFuture(
-                                        Outcome.refused(new Refusal(Refusal.Reason.OVERLOADED, 0, "no room")))
+                        call -> refusing.contains(node) && !call.isKept()
+                                ? CompletableFuture.completedFuture(Outcome.refused(
+                                        new Refusal(Refusal.Reason.OVERLOADED, 0, "no room").because(cause)))
                                 : real.call(call))
                 .on(BatchCall.Replicate.class, call -> {
                     if (call.batch() != null && call.batch().header().hasSegments()) {
@@ -273,7 +274,7 @@ class LargeProgramsTest {
     @Test
     void aRecoveryBringsTheSegmentsToAReplicaThatLacksThem() {
         start(SimulatedCluster.Setup.of(3), 1);
-        withoutRoom = Set.of("n2");
+        refusing = Set.of("n2");
         losesNews = true;
         CompletableFuture<String> reply = sendUntil("n2", ADD, Moment.NEWS, 1);
         c.node("n1").restart(SimulatedDisk::losePower);
@@ -288,9 +289,21 @@ class LargeProgramsTest {
     void aCommandForWhichTheOtherReplicasHaveNoRoomCommitsAsItGoesInTheEnd() {
         start(SimulatedCluster.Setup.of(3), StagedWrites.MAX_ATOMIC_WRITES);
         ask("n2", "RPUSH k MANY");
-        withoutRoom = Set.of("n2", "n3");
+        refusing = Set.of("n2", "n3");
+        cause = Refusal.Cause.STORAGE_FULL;
 
         assertThat(ask("n2", "LTRIM k 16990 -9;LRANGE k 0 -1")).isEqualTo("16990 16991");
+    }
+
+    @Test
+    void aCommandCommitsAtOnceWhatOneReplicaHasNoRoomFor() {
+        start(SimulatedCluster.Setup.of(3), StagedWrites.MAX_ATOMIC_WRITES);
+        refusing = Set.of("n3");
+        cause = Refusal.Cause.STORAGE_FULL;
+
+        assertThat(ask("n2", "RPUSH k MANY")).isEqualTo("17000");
+
+        assertThat(calls).containsEntry(Moment.SPILL, 1);
     }
 
     /** Other writes of the partition come in between, and the start that undoes the program is itself cut short. */

@@ -58,7 +58,7 @@ class ResumedCommandsTest {
                     return new TamperedStorage(real)
                             .on(
                                     BatchCall.SpillProgram.class,
-                                    _ -> CompletableFuture.completedFuture(Outcome.done(false)));
+                                    _ -> CompletableFuture.completedFuture(Outcome.done(BatchCall.Spilled.NOTHING)));
                 }
             }));
 

@@ -1,7 +1,7 @@
 package io.dotkv.storage.api;
 
-import io.dotkv.kernel.Bytes;
 import com.google.common.collect.ImmutableSortedSet;
+import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.PartitionId;
 import java.util.List;
 import java.util.Optional;
@@ -183,14 +183,22 @@ public sealed interface BatchCall<R> extends StorageCall.Timed<R> {
             implements BatchCall<Boolean> {}
 
     /**
-     * Moves the writes that a program has made so far to the disk, as its next segment. They stay undoable. The answer
-     * is false if the storage lacks the room, or has undone the program.
+     * Moves the writes that a program has made so far to the disk, as its next segment. They stay undoable.
      *
      * @param writes as in {@link CommitProgram}, which counts the writes of all segments too
-     * @param isBatched whether the program will end with a {@link CommitProgram}, so that other replicas need its writes
+     * @param isBatched whether the program will end with a {@link CommitProgram}, so that other replicas need its
+     *     writes
      */
     record SpillProgram(long holder, ProgramId program, int writes, boolean isBatched, long deadlineNanos)
-            implements BatchCall<Boolean> {}
+            implements BatchCall<Spilled> {}
+
+    /**
+     * @param segments how many the program has now; 0 if the storage lacks the room, or has undone the program
+     * @param batch the one that will name them; null if no other replica needs them
+     */
+    record Spilled(int segments, @Nullable BatchId batch) {
+        public static final Spilled NOTHING = new Spilled(0, null);
+    }
 
     /** Asks for some segments of a batch, from this number on. The answer is empty if the storage lacks the first. */
     record FetchSegments(BatchId id, int first, long deadlineNanos) implements BatchCall<List<Bytes>> {}

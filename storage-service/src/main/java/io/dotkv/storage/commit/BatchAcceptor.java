@@ -17,7 +17,8 @@ import java.util.Map;
  * log, batches have no order, because a key is in one undecided batch at most.
  *
  * <p>A home proposes in a term only when the batches that its recovery has kept are stable. So a proposal also tells
- * that each batch of an earlier term is void or stable, and need not be held.
+ * that each batch of an earlier term is void or stable, and need not be held. The exception is a batch with
+ * segments, which a majority may still hold in the new term.
  *
  * <p>The caller stores what the {@link Changes} are told, before it answers. One thread at a time.
  */

@@ -66,11 +66,7 @@ public final class BatchCalls {
                         .findFirst()));
             case BatchCall.Restore it ->
                 it.answeredBy(atAllShards(
-                                state,
-                                shard -> take(
-                                        it.placement(),
-                                        it.batch(),
-                                        () -> held.restore(it.batch(), shard)))
+                                state, shard -> take(it.placement(), it.batch(), () -> held.restore(it.batch(), shard)))
                         .whenComplete((_, _) -> held.stored(it.batch().id())));
             case BatchCall.Accept it ->
                 it.answeredBy(atAllShards(
@@ -222,7 +218,8 @@ public final class BatchCalls {
     private Outcome<Boolean> take(long placement, CommandBatch batch, BooleanSupplier step) {
         return held.keepSegments(batch.header())
                 ? take(placement, batch.header().partitions(), step)
-                : Outcome.refused(ports.state().refuseHere(Refusal.Reason.OVERLOADED, "segments of a batch are missing"));
+                : Outcome.refused(
+                        ports.state().refuseHere(Refusal.Reason.OVERLOADED, "segments of a batch are missing"));
     }
 
     private Outcome<Boolean> take(long placement, Collection<PartitionId> partitions, BooleanSupplier step) {
@@ -282,6 +279,7 @@ public final class BatchCalls {
                 voting,
                 held.report(
                         each -> !each.gone.isDone()
+                                && !(each.isStable && each.isAppliedBySegments())
                                 && !Collections.disjoint(
                                         call.partitions(), each.batch.header().partitions()),
                         true)));

@@ -1,18 +1,16 @@
 package io.dotkv.storage.commit;
 
-import io.dotkv.storage.api.BatchHeader;
-import io.dotkv.kernel.Key;
-import io.dotkv.storage.hold.Blocker;
-import java.util.concurrent.CopyOnWriteArrayList;
 import com.google.common.collect.Iterables;
 import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.encoding.ByteReader;
 import io.dotkv.kernel.encoding.ByteWriter;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.storage.api.BatchCall;
+import io.dotkv.storage.api.BatchHeader;
 import io.dotkv.storage.api.BatchId;
 import io.dotkv.storage.api.CallReceipt;
 import io.dotkv.storage.api.CallTicket;
@@ -22,8 +20,10 @@ import io.dotkv.storage.api.TermState;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.RebuildKeys;
 import io.dotkv.storage.assigned.StorageState;
+import io.dotkv.storage.hold.Blocker;
 import io.dotkv.storage.program.RecordSlots;
 import io.dotkv.storage.program.StagedProgram;
+import io.dotkv.storage.replica.write.RollbackLog;
 import io.dotkv.storage.shard.EngineHealth;
 import io.dotkv.storage.shard.Shard;
 import java.util.ArrayList;
@@ -31,6 +31,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -112,7 +113,8 @@ public final class HeldBatches {
     /** An obsolete record can have the same batch in an earlier term, or have outlived its segments. */
     private void load(HeldBatch found) {
         HeldBatch twin = byId.get(found.batch.id());
-        if (!keepSegments(found.batch.header()) || (twin != null && !firstTerm(found.batch).isAfter(firstTerm(twin.batch)))) {
+        if (!keepSegments(found.batch.header())
+                || (twin != null && !firstTerm(found.batch).isAfter(firstTerm(twin.batch)))) {
             found.slots.release(found.slot);
             return;
         } else if (twin != null) {
@@ -132,13 +134,15 @@ public final class HeldBatches {
         return !batch.hasSegments() || byId.containsKey(batch.id()) || segments.keep(batch.id(), batch.segments());
     }
 
-    /** What a command waits for because only some segments with writes of its key may be applied; otherwise null. */
+    /**
+     * What a command or put waits for because only some segments with writes of its key may be applied; otherwise null.
+     */
     public @Nullable Blocker applierOf(Key key) {
         if (partlyApplied.isEmpty()) {
             return null;
         }
         for (HeldBatch held : partlyApplied) {
-            if (held.batch.keysOfSegments().contains(key)) {
+            if (held.batch.keysOfSegments().contains(RollbackLog.ownerOf(key))) {
                 return task -> {
                     CompletableFuture<Boolean> due = new CompletableFuture<>();
                     timer.schedule(() -> due.complete(true), TICK_NANOS);

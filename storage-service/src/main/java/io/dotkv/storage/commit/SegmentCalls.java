@@ -1,16 +1,16 @@
 package io.dotkv.storage.commit;
 
-import io.dotkv.storage.api.BatchCall;
-import java.util.List;
-import io.dotkv.kernel.Delta;
-import io.dotkv.storage.api.engine.DamagedDataException;
-import java.util.function.Consumer;
-import io.dotkv.storage.assigned.StorageState;
-import io.dotkv.storage.api.PackedWrites;
-import io.dotkv.storage.api.Outcome;
-import io.dotkv.storage.api.Refusal;
-import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Delta;
+import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.storage.api.BatchCall;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.PackedWrites;
+import io.dotkv.storage.api.Refusal;
+import io.dotkv.storage.api.engine.DamagedDataException;
+import io.dotkv.storage.assigned.StorageState;
+import java.util.List;
+import java.util.function.Consumer;
 
 /** Answers the calls that copy the segments of a batch between replicas. On the reader threads. */
 public final class SegmentCalls {
@@ -33,8 +33,9 @@ public final class SegmentCalls {
         long bytes = call.segments().stream().mapToLong(Bytes::length).sum();
         if (call.segments().isEmpty() || call.first() != store.count(call.id())) {
             return Outcome.done(store.count(call.id()));
-        } else if (!(call.isKept() ? store.hasRoom(bytes) : store.hasRoomForRows(call.id(), bytes))) {
-            return Outcome.refused(state.refuseHere(Refusal.Reason.OVERLOADED, "a large batch has no room"));
+        } else if (!(call.isKept() ? store.hasReserveFor(bytes) : store.hasRoomForRows(call.id(), bytes))) {
+            return Outcome.refused(state.refuseHere(Refusal.Reason.OVERLOADED, "a large batch has no room")
+                    .because(Refusal.Cause.STORAGE_FULL));
         }
         try {
             for (Bytes segment : call.segments()) {

@@ -1,27 +1,27 @@
 package io.dotkv.storage.commit;
 
-import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.kernel.Actor;
-import io.dotkv.storage.api.PackedWrites;
-import org.jspecify.annotations.Nullable;
-import java.util.function.BooleanSupplier;
-import java.nio.ByteBuffer;
-import org.slf4j.Logger;
-import java.util.LinkedHashMap;
-import io.dotkv.kernel.ports.Scheduler;
-import io.dotkv.storage.api.CommandBatch;
-import io.dotkv.kernel.encoding.MalformedException;
-import io.dotkv.storage.api.engine.Engine;
-import java.util.ArrayList;
-import io.dotkv.storage.shard.EngineHealth;
-import java.util.List;
-import io.dotkv.storage.api.engine.DamagedDataException;
-import org.slf4j.LoggerFactory;
-import io.dotkv.storage.api.BatchId;
-import java.util.concurrent.TimeUnit;
-import io.dotkv.storage.api.engine.Room;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.storage.api.BatchId;
+import io.dotkv.storage.api.CommandBatch;
+import io.dotkv.storage.api.PackedWrites;
 import io.dotkv.storage.api.engine.Cursor;
+import io.dotkv.storage.api.engine.DamagedDataException;
+import io.dotkv.storage.api.engine.Engine;
+import io.dotkv.storage.api.engine.EngineException;
+import io.dotkv.storage.api.engine.Room;
+import io.dotkv.storage.shard.EngineHealth;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The stored writes of the batches that have {@linkplain CommandBatch.Segments segments}. A batch gets its segments in
@@ -119,14 +119,18 @@ final class SegmentStore {
             Stored stored = byBatch.get(id);
             bytes = moreBytes + (stored == null ? 0 : stored.bytes);
         }
-        return hasRoom(moreBytes + GROWTH * bytes);
-    }
-
-    boolean hasRoom(long bytes) {
+        long needed = moreBytes + GROWTH * bytes;
         Room room = engine.room();
         return !engine.isDiskFull()
-                && bytes < engine.spareDiskBytes()
-                && bytes < room.capacityBytes() - room.usedBytes();
+                && needed < engine.spareDiskBytes()
+                && needed < room.capacityBytes() - room.usedBytes();
+    }
+
+    /** Whether segments of this size fit, if need be into the reserve of the engine. */
+    boolean hasReserveFor(long bytes) {
+        Room room = engine.room();
+        return bytes < engine.freeBytes() / 2
+                && bytes - room.reserveBytes() / 2 < room.capacityBytes() - room.usedBytes();
     }
 
     /** Stores segments if they follow those of the batch, and returns how many it has then. */

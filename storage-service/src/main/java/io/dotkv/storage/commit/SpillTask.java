@@ -1,22 +1,22 @@
 package io.dotkv.storage.commit;
 
-import io.dotkv.storage.api.PackedWrites;
-import org.jspecify.annotations.Nullable;
-import io.dotkv.storage.api.Outcome;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import io.dotkv.storage.api.ProgramId;
 import io.dotkv.storage.api.BatchCall;
-import java.util.List;
+import io.dotkv.storage.api.BatchId;
+import io.dotkv.storage.api.Outcome;
+import io.dotkv.storage.api.PackedWrites;
+import io.dotkv.storage.api.ProgramId;
+import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.program.StagedProgram;
-import io.dotkv.storage.api.BatchId;
-import java.util.LinkedHashSet;
-import java.util.Objects;
 import io.dotkv.storage.program.StagedPrograms;
 import io.dotkv.storage.replica.Replica;
-import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.shard.Task;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /** Makes a segment of the writes that a program has in memory. It runs at all shards of the program. */
 final class SpillTask implements Task {
@@ -24,8 +24,8 @@ final class SpillTask implements Task {
     private final StorageState state;
     private final BatchCall.SpillProgram call;
     private final StagedProgram program;
-    private final CompletableFuture<Outcome<Boolean>> answer = new CompletableFuture<>();
-    private boolean isStaged;
+    private final CompletableFuture<Outcome<BatchCall.Spilled>> answer = new CompletableFuture<>();
+    private BatchCall.Spilled spilled = BatchCall.Spilled.NOTHING;
 
     private SpillTask(HomeBatches home, StorageState state, BatchCall.SpillProgram call, StagedProgram program) {
         this.home = home;
@@ -34,11 +34,12 @@ final class SpillTask implements Task {
         this.program = program;
     }
 
-    static CompletionStage<Outcome<Boolean>> start(HomeBatches home, StorageState state, BatchCall.SpillProgram call) {
+    static CompletionStage<Outcome<BatchCall.Spilled>> start(
+            HomeBatches home, StorageState state, BatchCall.SpillProgram call) {
         StagedPrograms programs = home.ports().programs();
         StagedProgram program = programs.renew(call.holder());
         if (program == null) {
-            return CompletableFuture.completedFuture(Outcome.done(false));
+            return CompletableFuture.completedFuture(Outcome.done(BatchCall.Spilled.NOTHING));
         }
         SpillTask task = new SpillTask(home, state, call, program);
         programs.rounds().insist(task, new LinkedHashSet<>(program.replicas().sequencedValues()));
@@ -63,7 +64,10 @@ final class SpillTask implements Task {
         BatchId batch = isBatched ? Objects.requireNonNullElseGet(program.batch(), home::nextId) : null;
         if (batch != null) {
             SegmentStore store = ports.held().segments();
-            var _ = store.add(batch, program.segments(), List.of(PackedWrites.joining(writes).encode()));
+            var _ = store.add(
+                    batch,
+                    program.segments(),
+                    List.of(PackedWrites.joining(writes).encode()));
             store.keepWhile(batch, program::isUndecided);
         }
         ports.programs().spill(program, id, batch);
@@ -87,7 +91,7 @@ final class SpillTask implements Task {
 
     @Override
     public boolean awaitsWrite() {
-        return isStaged;
+        return spilled.segments() > 0;
     }
 
     @Override
@@ -96,21 +100,21 @@ final class SpillTask implements Task {
                 && program.isMeantBy(call.program(), call.writes())
                 && (program.segments() == 0 || call.isBatched() == (program.batch() != null));
         if (isSound && home.ports().held().segments().hasRoomForRows(program.batch(), program.heldBytes())) {
-            isStaged = spill(home, program, call.program(), call.isBatched());
-            isSound = isStaged;
+            isSound = spill(home, program, call.program(), call.isBatched());
+            spilled = isSound ? new BatchCall.Spilled(program.segments(), program.batch()) : spilled;
         }
         if (!isSound) {
             home.ports().programs().undo(program);
         }
-        if (!isStaged) {
-            answer.complete(Outcome.done(false));
+        if (!awaitsWrite()) {
+            answer.complete(Outcome.done(BatchCall.Spilled.NOTHING));
         }
         return null;
     }
 
     @Override
     public void durable() {
-        answer.complete(Outcome.done(true));
+        answer.complete(Outcome.done(spilled));
     }
 
     @Override

@@ -1,10 +1,10 @@
 package io.dotkv.storage.hold;
 
-import java.util.function.Function;
 import io.dotkv.commands.Command;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.ElementRows;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * undoable write      waits     waits(1)   waits         waits
  * QUICK_READ          waits     waits      goes          waits
  * EVICTION            waits     waits      waits         waits
- * PUT                 goes      waits(4)   waits         goes
- * UPDATE              goes      waits      waits         goes
+ * PUT                 goes      waits(4)   waits         waits
+ * UPDATE              goes      waits      waits         waits
  * DELTA               goes      waits      goes          goes
  * FAR_DELTA           waits(2)  waits      goes          goes
  * EXPORT              goes      waits(3)   waits(3)      goes
@@ -125,8 +125,10 @@ public final class Holders {
             case QUICK_READ -> undecided != null ? undecided : latchOrBatchOf(holds, row);
             case EVICTION -> program != null ? program : latchOrBatchOf(holds, row);
             case PUT ->
-                program == null || (program.givesWay() && !program.addsTo(row)) ? null : program.beforeNextBatch(holds);
-            case UPDATE -> program == null ? null : program.beforeNextBatch(holds);
+                program == null || (program.givesWay() && !program.addsTo(row))
+                        ? partlyApplied.apply(row)
+                        : program.beforeNextBatch(holds);
+            case UPDATE -> program == null ? partlyApplied.apply(row) : program.beforeNextBatch(holds);
             case DELTA -> undecided == null ? null : undecided.beforeNextBatch(holds);
             case FAR_DELTA ->
                 undecided != null

@@ -125,7 +125,12 @@ class BatchesOnTheWireTest {
                 ID, TERMS, 7, new CommandBatch.Segments(3, WRITE, ImmutableSet.of(WRITE.key())), RECEIPTS);
         List<Bytes> segments = List.of(CallsOnTheWireTest.WRITES.encode(), Bytes.utf8("next"));
 
-        wire.cross(new BatchCall.SpillProgram(-3, CallsOnTheWireTest.PROGRAM, 2, true, deadline), true);
+        wire.cross(
+                new BatchCall.SpillProgram(-3, CallsOnTheWireTest.PROGRAM, 2, true, deadline),
+                new BatchCall.Spilled(3, ID));
+        wire.cross(
+                new BatchCall.SpillProgram(-3, CallsOnTheWireTest.PROGRAM, 2, false, deadline),
+                BatchCall.Spilled.NOTHING);
         wire.cross(new BatchCall.FetchSegments(ID, 1, deadline), segments);
         wire.cross(new BatchCall.StoreSegments(ID, 1, segments, true, deadline), 3);
         wire.cross(new BatchCall.Restore(7, large, deadline), true);

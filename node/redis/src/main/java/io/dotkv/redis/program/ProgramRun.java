@@ -333,7 +333,8 @@ public final class ProgramRun {
 
     /** Whether the changes so far are committed before the next command, unless that only asks for a version. */
     public boolean isFull() {
-        return !uncommitted.hasRoomForAnnouncements() || uncommitted.staged().isFull();
+        StagedWrites staged = uncommitted.staged();
+        return !uncommitted.hasRoomForAnnouncements() || staged.isFull() || (!maySpill && staged.hasSpilled());
     }
 
     /** Whether the run makes room by spills, and not by commits. */
@@ -366,13 +367,10 @@ public final class ProgramRun {
         return (isDue || (!isShared && staged.size() >= mostWrites)) && spills() && !hasFailed();
     }
 
-    /** @param isSpilled false if that was not possible */
-    public List<ProgramEffect> spilled(boolean isSpilled, long nowNanos) {
-        maySpill = isSpilled;
-        if (isSpilled) {
-            hasSpilled = true;
-            uncommitted.staged().spilled();
-        }
+    /** @param mayGoOn false if the run has to commit from now on */
+    public List<ProgramEffect> spilled(boolean mayGoOn, long nowNanos) {
+        maySpill = mayGoOn;
+        hasSpilled |= uncommitted.staged().hasSpilled();
         return proceed(nowNanos);
     }
 

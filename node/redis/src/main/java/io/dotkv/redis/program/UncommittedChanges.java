@@ -1,16 +1,14 @@
 package io.dotkv.redis.program;
 
-import java.util.HashSet;
-import java.util.Set;
 import io.dotkv.commands.Command;
-import io.dotkv.commands.Executed;
-import io.dotkv.commands.verbs.Removal;
 import io.dotkv.kernel.Key;
 import io.dotkv.replication.api.StagedWrites;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +35,10 @@ final class UncommittedChanges {
     private List<Announcement> announcements = new ArrayList<>();
     private StagedWrites staged;
     private long heldBytes;
+
+    /** Those of the held bytes that are for changes. */
+    private long changeBytes;
+
     private int copies = Integer.MAX_VALUE;
 
     UncommittedChanges(boolean isAtomic) {
@@ -57,7 +59,7 @@ final class UncommittedChanges {
     }
 
     boolean hasRoomForAnnouncements() {
-        return heldBytes < StagedWrites.MAX_ATOMIC_BYTES;
+        return heldBytes - (staged.hasSpilled() ? changeBytes : 0) < StagedWrites.MAX_ATOMIC_BYTES;
     }
 
     /**
@@ -86,7 +88,7 @@ final class UncommittedChanges {
      */
     void changed(Key key, Announcement.Change change) {
         written.add(key);
-        if (staged.hasSpilled() && (change.events().isEmpty() || heldBytes >= NOTIFICATION_BYTES)) {
+        if (staged.hasSpilled() && (change.events().isEmpty() || changeBytes >= NOTIFICATION_BYTES)) {
             if (change.wakesWaiters() && woken.add(key)) {
                 keep(new Announcement.Change(change.database(), change.key(), true, List.of()), 0);
             }
@@ -99,6 +101,7 @@ final class UncommittedChanges {
 
     private void keep(Announcement change, long sizeBytes) {
         holdBack(change, sizeBytes);
+        changeBytes += sizeBytes;
         changes.add(change);
     }
 
@@ -144,6 +147,7 @@ final class UncommittedChanges {
         woken.clear();
         committedChanges = 0;
         heldBytes = 0;
+        changeBytes = 0;
         copies = Integer.MAX_VALUE;
         return announce;
     }

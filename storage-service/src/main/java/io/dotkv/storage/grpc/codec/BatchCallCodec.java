@@ -114,7 +114,9 @@ public final class BatchCallCodec {
                         decode(request.getFindReceipt(), placement, deadlineNanos),
                         receipt -> response.setReceipt(BatchCodec.encode(receipt)));
             case SPILL_PROGRAM ->
-                new ReceivedCall<>(SegmentCodec.decode(request.getSpillProgram(), deadlineNanos), response::setSpilled);
+                new ReceivedCall<>(
+                        SegmentCodec.decode(request.getSpillProgram(), deadlineNanos),
+                        spilled -> response.setSpilled(SegmentCodec.encode(spilled)));
             case FETCH_SEGMENTS ->
                 new ReceivedCall<>(
                         SegmentCodec.decode(request.getFetchSegments(), deadlineNanos),
@@ -147,7 +149,8 @@ public final class BatchCallCodec {
             case BatchCall.CommitProgram it when response.hasCommitted() -> it.answeredWith(response.getCommitted());
             case BatchCall.FindReceipt it
             when response.hasReceipt() -> it.answeredWith(BatchCodec.decode(response.getReceipt()));
-            case BatchCall.SpillProgram it when response.hasSpilled() -> it.answeredWith(response.getSpilled());
+            case BatchCall.SpillProgram it
+            when response.hasSpilled() -> it.answeredWith(SegmentCodec.decode(response.getSpilled()));
             case BatchCall.FetchSegments it
             when response.hasFetchedSegments() -> it.answeredWith(SegmentCodec.decode(response.getFetchedSegments()));
             case BatchCall.StoreSegments it

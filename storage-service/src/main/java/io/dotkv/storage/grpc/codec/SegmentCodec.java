@@ -1,16 +1,17 @@
 package io.dotkv.storage.grpc.codec;
 
-import java.util.List;
-import io.dotkv.kernel.encoding.MalformedException;
 import com.google.common.collect.Lists;
-import io.dotkv.wire.AlgebraCodec;
 import com.google.protobuf.ByteString;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.proto.storage.v1.FetchSegments;
 import io.dotkv.proto.storage.v1.FetchedSegments;
 import io.dotkv.proto.storage.v1.SpillProgram;
+import io.dotkv.proto.storage.v1.SpilledProgram;
 import io.dotkv.proto.storage.v1.StoreSegments;
 import io.dotkv.storage.api.BatchCall;
+import io.dotkv.wire.AlgebraCodec;
+import java.util.List;
 
 /** Converts the calls about the segments of large programs. */
 final class SegmentCodec {
@@ -33,6 +34,20 @@ final class SegmentCodec {
                 StorageRequestCodec.notNegative("writes", call.getWrites()),
                 call.getBatched(),
                 deadlineNanos);
+    }
+
+    static SpilledProgram encode(BatchCall.Spilled spilled) {
+        SpilledProgram.Builder message = SpilledProgram.newBuilder().setSegments(spilled.segments());
+        if (spilled.batch() != null) {
+            message.setBatch(BatchCodec.encode(spilled.batch()));
+        }
+        return message.build();
+    }
+
+    static BatchCall.Spilled decode(SpilledProgram answer) throws MalformedException {
+        return new BatchCall.Spilled(
+                StorageRequestCodec.notNegative("segments", answer.getSegments()),
+                answer.hasBatch() ? BatchCodec.decode(answer.getBatch()) : null);
     }
 
     static FetchSegments encode(BatchCall.FetchSegments call) {
