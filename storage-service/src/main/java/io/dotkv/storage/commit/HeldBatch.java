@@ -16,6 +16,9 @@ final class HeldBatch {
     /** Its share of the room for batches. An own batch has none, because its programs have their own limit. */
     final long bytes;
 
+    /** What an own batch counts against the limit of programs, once it is applied. */
+    long ownBytes;
+
     final long takenNanos;
     /** Null unless this process has sealed the batch. */
     final @Nullable TentativeBatch own;

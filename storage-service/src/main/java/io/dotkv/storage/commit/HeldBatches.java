@@ -71,6 +71,7 @@ public final class HeldBatches {
     private final Scheduler timer;
     private volatile boolean isEmpty = true;
     private final AtomicLong bytes = new AtomicLong();
+    private final AtomicLong ownBytes = new AtomicLong();
     private long written;
     private long synced;
     private boolean isTicking;
@@ -234,6 +235,7 @@ public final class HeldBatches {
                 timer.execute(held.slots::deleteObsolete);
             }
             bytes.addAndGet(-held.bytes);
+            ownBytes.addAndGet(-held.ownBytes);
             isEmpty = byId.isEmpty();
             held.visible.complete(held.writeNumber != HeldBatch.UNWRITTEN);
             held.gone.complete(true);
@@ -278,7 +280,12 @@ public final class HeldBatches {
     }
 
     public long heldBytes() {
-        return bytes.get();
+        return bytes.get() + ownBytes.get();
+    }
+
+    /** The memory of the own batches that are applied and not stable. Their programs no longer count it. */
+    public long ownBytes() {
+        return ownBytes.get();
     }
 
     synchronized boolean hold(CommandBatch batch, @Nullable TentativeBatch own, Shard shard) {
@@ -373,6 +380,10 @@ public final class HeldBatches {
                 held.applying = null;
             } else {
                 held.hasFailed = true;
+            }
+            if (held.own != null && !held.isRemoved) {
+                held.ownBytes = held.batch.weightBytes();
+                ownBytes.addAndGet(held.ownBytes);
             }
             if (held.isStable && !isWritten && held.isAppliedBySegments()) {
                 // No recovery has waited for it, so a home here relies on the wait for its keys.

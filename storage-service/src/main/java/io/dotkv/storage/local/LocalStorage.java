@@ -173,6 +173,7 @@ public final class LocalStorage implements Storage {
         this.waits = new BatchWaits(ofBatches);
         this.segments = new SegmentCalls(held);
         programs.holders().awaitBatches(held::applierOf);
+        programs.alsoCount(held::ownBytes);
         opener.onOpen(replica -> {
             replica.maintenance()
                     .awaitBatches(

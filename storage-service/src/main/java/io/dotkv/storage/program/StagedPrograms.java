@@ -1,5 +1,6 @@
 package io.dotkv.storage.program;
 
+import java.util.function.LongSupplier;
 import io.dotkv.storage.api.BatchId;
 import com.google.common.collect.Iterables;
 import io.dotkv.commands.KeyRequest;
@@ -83,6 +84,7 @@ public final class StagedPrograms implements Holders.Programs {
     private final AtomicLong heldBytes = new AtomicLong();
     private final AtomicLong undone = new AtomicLong();
     private final AtomicLong voided = new AtomicLong();
+    private LongSupplier unstableBytes = () -> 0;
     private boolean isTicking;
     private boolean isClosed;
 
@@ -203,8 +205,13 @@ public final class StagedPrograms implements Holders.Programs {
         return Objects.requireNonNullElseGet(openByHolder.get(holder), () -> new StagedProgram(holder));
     }
 
+    /** Sets who knows the memory of the batches that have outlived their programs. Call this before the first write. */
+    public void alsoCount(LongSupplier bytesOfBatches) {
+        unstableBytes = bytesOfBatches;
+    }
+
     public boolean hasRoomFor(StagedProgram program) {
-        long bytes = heldBytes.get();
+        long bytes = heldBytes.get() + unstableBytes.getAsLong();
         return bytes < fullBytes || (bytes < 2 * fullBytes && program.heldBytes() < SMALL_BYTES);
     }
 
