@@ -90,6 +90,8 @@ public final class StagedWrites {
         spilledWrites += writes.size() - 1;
         spilledBytes += bytes;
         writes.subList(1, writes.size()).clear();
+        origins.clear();
+        origins.put(writes.getFirst().command.key(), writes.getFirst().origin);
         folded = 0;
         bytes = 0;
     }
@@ -141,7 +143,7 @@ public final class StagedWrites {
     }
 
     public synchronized boolean hasWritten(Key key) {
-        return origins.containsKey(key);
+        return origins.containsKey(key) || lastSpilled.containsKey(key);
     }
 
     /** The node that must run a command on this key, because of the writes so far; null if any replica may. */

@@ -293,8 +293,9 @@ public final class StorageState {
     public Refusal awaitsProgram(PartitionId partition) {
         return refuse(
                 Refusal.Reason.EXPIRED,
-                "node " + assignment.node() + " has a script or transaction in partition " + partition
-                        + " that has not ended, or that no other replica has yet");
+                "node " + assignment.node()
+                        + " is still running or replicating a script, transaction or long command in partition "
+                        + partition);
     }
 
     public Refusal retired() {

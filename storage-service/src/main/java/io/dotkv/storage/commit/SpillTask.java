@@ -99,7 +99,9 @@ final class SpillTask implements Task {
         boolean isSound = program.isOpenFor(call.holder())
                 && program.isMeantBy(call.program(), call.writes())
                 && (program.segments() == 0 || call.isBatched() == (program.batch() != null));
-        if (isSound && home.ports().held().segments().hasRoomForRows(program.batch(), program.heldBytes())) {
+        if (isSound
+                && home.ports().programs().hasRoomForKeys()
+                && home.ports().held().segments().hasRoomForRows(program.batch(), program.heldBytes())) {
             isSound = spill(home, program, call.program(), call.isBatched());
             spilled = isSound ? new BatchCall.Spilled(program.segments(), program.batch()) : spilled;
         }

@@ -1,11 +1,10 @@
 package io.dotkv.storage.program;
 
-import java.util.Objects;
-import io.dotkv.storage.api.BatchId;
 import com.google.common.collect.Iterables;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.types.Cancels;
+import io.dotkv.storage.api.BatchId;
 import io.dotkv.storage.api.PackedWrites;
 import io.dotkv.storage.api.ProgramId;
 import io.dotkv.storage.collection.OpenKeys;
@@ -20,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -42,8 +42,8 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
      */
     private static final long FOLDING_BYTES = 2 << 20;
 
-    /** The memory of a key in the tables of programs, without its name. */
-    private static final int KEY_BYTES = 96;
+    /** The memory of a key in the tables of the storage and the coordinator, without its name and its latch. */
+    private static final int KEY_BYTES = 256;
 
     private final long holder;
     private final List<PackedWrites.Write> writes = new ArrayList<>();
@@ -199,6 +199,11 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
         long before = heldBytes;
         heldBytes = keyBytes;
         return before - heldBytes;
+    }
+
+    /** The memory that stays after a spill. */
+    synchronized long keyBytes() {
+        return keyBytes;
     }
 
     public synchronized int segments() {

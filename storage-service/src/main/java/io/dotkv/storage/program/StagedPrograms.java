@@ -1,7 +1,5 @@
 package io.dotkv.storage.program;
 
-import java.util.function.LongSupplier;
-import io.dotkv.storage.api.BatchId;
 import com.google.common.collect.Iterables;
 import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.LatchRequest;
@@ -9,6 +7,7 @@ import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.kernel.rules.RuleState;
+import io.dotkv.storage.api.BatchId;
 import io.dotkv.storage.api.CommittedProgram;
 import io.dotkv.storage.api.HomeCall;
 import io.dotkv.storage.api.ProgramId;
@@ -35,6 +34,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -203,6 +203,11 @@ public final class StagedPrograms implements Holders.Programs {
             return writer;
         }
         return Objects.requireNonNullElseGet(openByHolder.get(holder), () -> new StagedProgram(holder));
+    }
+
+    /** Whether the keys of all programs leave room for their next writes, if none of them commits. */
+    public boolean hasRoomForKeys() {
+        return listed().stream().mapToLong(StagedProgram::keyBytes).sum() < fullBytes / 4 * 3;
     }
 
     /** Sets who knows the memory of the batches that have outlived their programs. Call this before the first write. */
