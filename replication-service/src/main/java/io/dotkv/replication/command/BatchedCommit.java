@@ -185,7 +185,9 @@ final class BatchedCommit extends RunningCoordination<Runnable> {
                                 .under(Objects.requireNonNull(port.topology().get())),
                         commit.deadlineNanos(),
                         this)
-                .send(Lists.transform(writes, write -> new PackedWrites.Write(write.delta(), "")), !commit.staged().hasSpilled())
+                .send(
+                        Lists.transform(writes, write -> new PackedWrites.Write(write.delta(), "")),
+                        !commit.staged().hasSpilled())
                 .thenAccept(copies -> homes.confirmWrite(
                         copies, others, commit.deadlineNanos(), () -> ProgramCommit.SUBJECT, this::answer));
     }

@@ -25,7 +25,8 @@ record BeyondBatch(TopologyTargets targets, long deadlineNanos, RunningCoordinat
     /**
      * Gives the least number of replicas that have a write.
      *
-     * @param areWhole false for the deltas of a receipt, and of a program that has spilled. Pulls then bring the writes to other regions
+     * @param areWhole false for the deltas of a receipt, and of a program that has spilled. Pulls then bring the writes
+     *     to other regions
      */
     CompletionStage<Result<Integer>> send(List<PackedWrites.Write> writes, boolean areWhole) {
         int majority =

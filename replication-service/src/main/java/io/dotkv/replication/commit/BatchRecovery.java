@@ -246,7 +246,9 @@ final class BatchRecovery {
                                 .thenCompose(_ -> calls.call(
                                         member,
                                         new BatchCall.Restore(
-                                                topology.placement(), batch.get().in(proposed), calls.deadlineNanos())));
+                                                topology.placement(),
+                                                batch.get().in(proposed),
+                                                calls.deadlineNanos())));
                     }));
             mayFetch = CompletableFuture.anyOf(isSmall, restored.getLast());
         }
@@ -277,7 +279,8 @@ final class BatchRecovery {
         BatchCall.Replicate call = new BatchCall.Replicate(
                 topology.placement(), null, plan.kept(), List.of(), true, calls.deadlineNanos());
         // Segments can take long to apply. A home does not wait for that, since its storage holds their keys meanwhile.
-        List<BatchId> awaited = plan.kept().stream().filter(id -> !hasSegments(id)).toList();
+        List<BatchId> awaited =
+                plan.kept().stream().filter(id -> !hasSegments(id)).toList();
         Predicate<Map<Integer, BatchCall.Ack>> suffice = acks -> areStable(awaited, acks);
         return calls.ask(accepted.keySet(), member -> calls.call(member, call), suffice)
                 .thenCompose(acks -> {
@@ -296,7 +299,8 @@ final class BatchRecovery {
     private boolean hasSegments(BatchId id) {
         return promises.values().stream()
                 .flatMap(promise -> promise.held().stream())
-                .anyMatch(held -> held.header().hasSegments() && held.header().id().equals(id));
+                .anyMatch(held ->
+                        held.header().hasSegments() && held.header().id().equals(id));
     }
 
     private boolean areStable(List<BatchId> ids, Map<Integer, BatchCall.Ack> acks) {

@@ -1,6 +1,5 @@
 package io.dotkv.replication.local;
 
-import io.dotkv.replication.api.SpillCommands;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.Clock;
@@ -20,6 +19,7 @@ import io.dotkv.replication.api.RequestContext;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.api.ScrubReport;
+import io.dotkv.replication.api.SpillCommands;
 import io.dotkv.replication.api.StrictOperation;
 import io.dotkv.replication.backup.BackupOperations;
 import io.dotkv.replication.feed.FeedOperations;

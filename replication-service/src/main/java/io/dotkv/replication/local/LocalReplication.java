@@ -1,6 +1,5 @@
 package io.dotkv.replication.local;
 
-import io.dotkv.replication.api.SpillCommands;
 import io.dotkv.cluster.api.Cluster;
 import io.dotkv.cluster.api.ClusterMessages;
 import io.dotkv.cluster.api.ClusterView;
@@ -36,6 +35,7 @@ import io.dotkv.replication.api.ScanPage;
 import io.dotkv.replication.api.ScrubJob;
 import io.dotkv.replication.api.ScrubListener;
 import io.dotkv.replication.api.ScrubReport;
+import io.dotkv.replication.api.SpillCommands;
 import io.dotkv.replication.api.StorageDirectory;
 import io.dotkv.replication.backup.Backups;
 import io.dotkv.replication.command.CommandRequests;

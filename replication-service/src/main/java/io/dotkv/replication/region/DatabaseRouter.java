@@ -6,7 +6,6 @@ import io.dotkv.cluster.api.state.DatabaseRegion;
 import io.dotkv.commands.Executed;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.PartitionId;
-import io.dotkv.replication.api.CommitCommands;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.ProgramEpochs;
 import io.dotkv.replication.api.ReplicationPorts;

@@ -33,6 +33,7 @@ public record BatchHeader(
 
     /** The header with which a recovery proposes the batch again. */
     public BatchHeader in(Term term) {
-        return new BatchHeader(id, ImmutableSortedMap.copyOfSorted(Maps.transformValues(terms, _ -> term)), firstWrite, segments);
+        return new BatchHeader(
+                id, ImmutableSortedMap.copyOfSorted(Maps.transformValues(terms, _ -> term)), firstWrite, segments);
     }
 }

@@ -1,10 +1,10 @@
 package io.dotkv.storage.api;
 
 import com.google.common.collect.ImmutableSet;
-import io.dotkv.kernel.Key;
 import com.google.common.collect.ImmutableSortedMap;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Dot;
+import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.encoding.ByteReader;
 import io.dotkv.kernel.encoding.ByteWriter;
@@ -91,7 +91,10 @@ public final class CommandBatch {
             @Nullable PackedWrites writes,
             List<CallReceipt> receipts) {
         this(
-                new BatchHeader(id, terms, writes == null ? null : KeyDot.of(writes.first().delta())),
+                new BatchHeader(
+                        id,
+                        terms,
+                        writes == null ? null : KeyDot.of(writes.first().delta())),
                 placement,
                 writes,
                 null,
@@ -168,7 +171,9 @@ public final class CommandBatch {
     public Bytes encode() {
         Bytes known = encoded;
         if (known == null) {
-            Bytes packed = segments != null ? segments.encode() : writes == null ? Bytes.EMPTY : new PackedWrites(writes.all()).encode();
+            Bytes packed = segments != null
+                    ? segments.encode()
+                    : writes == null ? Bytes.EMPTY : new PackedWrites(writes.all()).encode();
             ByteWriter writer = new ByteWriter(32 + 4 * header.terms().size());
             writer.writeByte(segments == null ? WITH_WRITES : WITH_SEGMENTS);
             Encoding.writeDot(writer, new Dot(id().origin(), id().number()));
@@ -222,7 +227,8 @@ public final class CommandBatch {
         ImmutableSortedMap<PartitionId, Term> all = ImmutableSortedMap.copyOfSorted(terms);
         CommandBatch batch = form == WITH_SEGMENTS
                 ? of(name, all, placement, Segments.decode(packed), receipts)
-                : new CommandBatch(name, all, placement, packed.isEmpty() ? null : PackedWrites.decode(packed), receipts);
+                : new CommandBatch(
+                        name, all, placement, packed.isEmpty() ? null : PackedWrites.decode(packed), receipts);
         batch.encoded = encoded;
         return batch;
     }

@@ -1,10 +1,8 @@
 package io.dotkv.storage.commit;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.storage.api.PackedWrites;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.engine.DamagedDataException;
@@ -21,6 +19,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes the rows of a committed batch in one write of the engine, or in one for each of its segments. That needs no

@@ -1,20 +1,20 @@
 package io.dotkv.storage.commit;
 
 import io.dotkv.kernel.Delta;
-import io.dotkv.storage.replica.store.NotServedException;
-import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.kernel.Key;
-import io.dotkv.storage.program.StagedProgram;
-import java.util.function.BiConsumer;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.assigned.StorageState;
+import io.dotkv.storage.program.StagedProgram;
 import io.dotkv.storage.program.StagedPrograms;
 import io.dotkv.storage.replica.Quarantine;
 import io.dotkv.storage.replica.Replica;
+import io.dotkv.storage.replica.store.NotServedException;
 import java.util.Collection;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +35,9 @@ public record BatchPorts(
         return Objects.requireNonNull(states.get());
     }
 
-    /** Stages the net edit of each open key of a program, and tells its delta. Returns false if one cannot be staged. */
+    /**
+     * Stages the net edit of each open key of a program, and tells its delta. Returns false if one cannot be staged.
+     */
     boolean sealKeys(StagedProgram program, BiConsumer<Replica, Delta> onWrite) {
         try {
             program.replicas().forEach((replica, shard) -> {

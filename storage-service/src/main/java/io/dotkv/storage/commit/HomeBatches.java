@@ -217,7 +217,7 @@ public final class HomeBatches {
         }
         List<Integer> peers = state.peersOf(used.getFirst().partition());
         boolean mayShare = program.heldBytes() < SHARING_BYTES
- && program.segments() == 0
+                && program.segments() == 0
                 && Iterables.all(used, replica -> peers.equals(state.peersOf(replica.partition())));
         TentativeBatch batch = batchFor(shard, mayShare ? peers : null);
         used.forEach(batch::uses);

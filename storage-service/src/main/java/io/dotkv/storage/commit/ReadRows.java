@@ -1,14 +1,14 @@
 package io.dotkv.storage.commit;
 
-import io.dotkv.storage.replica.write.RollbackLog;
-import java.util.List;
-import io.dotkv.kernel.Key;
-import io.dotkv.commands.KeyRequest;
-import java.util.Set;
 import com.google.common.collect.Iterables;
+import io.dotkv.commands.KeyRequest;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.storage.api.strict.KeySpace;
-import io.dotkv.kernel.Bytes;
+import io.dotkv.storage.replica.write.RollbackLog;
+import java.util.List;
+import java.util.Set;
 
 /** The rows that a call reads, so that it can {@linkplain BatchWaits wait} for the batches that write them. */
 @FunctionalInterface

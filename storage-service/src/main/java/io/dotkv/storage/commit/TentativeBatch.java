@@ -1,24 +1,21 @@
 package io.dotkv.storage.commit;
 
 import com.google.common.collect.ImmutableSet;
-import io.dotkv.storage.api.ProgramId;
-import io.dotkv.storage.api.KeyDot;
-import io.dotkv.storage.api.BatchId;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Iterables;
 import io.dotkv.kernel.Delta;
-import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.storage.api.BatchId;
 import io.dotkv.storage.api.CallReceipt;
 import io.dotkv.storage.api.CommandBatch;
+import io.dotkv.storage.api.KeyDot;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PackedWrites;
+import io.dotkv.storage.api.ProgramId;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Term;
-import io.dotkv.storage.api.engine.DamagedDataException;
 import io.dotkv.storage.program.StagedProgram;
 import io.dotkv.storage.replica.Replica;
-import io.dotkv.storage.replica.store.NotServedException;
 import io.dotkv.storage.shard.Shard;
 import io.dotkv.storage.shard.Task;
 import java.util.ArrayList;

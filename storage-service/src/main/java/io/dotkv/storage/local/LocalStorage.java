@@ -1,8 +1,5 @@
 package io.dotkv.storage.local;
 
-import io.dotkv.storage.commit.SegmentCalls;
-import io.dotkv.storage.commit.ReadRows;
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import io.dotkv.commands.Command;
 import io.dotkv.kernel.Actor;
@@ -43,6 +40,8 @@ import io.dotkv.storage.commit.BatchCalls;
 import io.dotkv.storage.commit.BatchPorts;
 import io.dotkv.storage.commit.BatchWaits;
 import io.dotkv.storage.commit.HeldBatches;
+import io.dotkv.storage.commit.ReadRows;
+import io.dotkv.storage.commit.SegmentCalls;
 import io.dotkv.storage.expiry.ExpirySweep;
 import io.dotkv.storage.feed.watch.FeedReads;
 import io.dotkv.storage.hint.HintStore;
@@ -221,7 +220,8 @@ public final class LocalStorage implements Storage {
                 yield it.answeredBy(unlessClosed(state -> writes.apply(state, it)));
             }
             case BatchCall.FetchSegments it -> it.answeredBy(byReader(state -> segments.fetch(state, it)));
-            case BatchCall.StoreSegments it -> it.answeredBy(byReader(state -> segments.store(state, it, caches::wrote)));
+            case BatchCall.StoreSegments it ->
+                it.answeredBy(byReader(state -> segments.store(state, it, caches::wrote)));
             case BatchCall<R> it -> {
                 if (it instanceof BatchCall.Replicate replicate && replicate.batch() != null) {
                     expect(present, replicate.batch().writes());

@@ -1,11 +1,11 @@
 package io.dotkv.storage.program;
 
-import java.util.LinkedHashSet;
-import io.dotkv.storage.shard.JointRounds;
-import java.util.function.Consumer;
-import io.dotkv.storage.replica.Replica;
 import io.dotkv.storage.api.Refusal;
+import io.dotkv.storage.replica.Replica;
+import io.dotkv.storage.shard.JointRounds;
 import io.dotkv.storage.shard.Task;
+import java.util.LinkedHashSet;
+import java.util.function.Consumer;
 
 /**
  * Restores the rows of a large program, one segment in each turn, from the last to the first. The segments stay on the

@@ -1,12 +1,8 @@
 package io.dotkv.storage.replica;
 
-import java.util.function.BiConsumer;
-import java.util.LinkedHashMap;
-import io.dotkv.kernel.Dot;
-import java.util.SequencedMap;
-import java.util.ArrayList;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.Delta;
+import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Row;
@@ -15,9 +11,11 @@ import io.dotkv.storage.collection.ElementIndexes;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.write.RollbackLog;
 import io.dotkv.storage.replica.write.RowWriter;
-import java.util.LinkedHashSet;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.SequencedMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,7 +59,9 @@ public final class Rollback {
                     key,
                     present == null || present.context().isEmpty()
                             ? before
-                            : covering(before, present.context().intersect(rows.clock()).minus(undone)));
+                            : covering(
+                                    before,
+                                    present.context().intersect(rows.clock()).minus(undone)));
         });
     }
 
@@ -98,8 +98,9 @@ public final class Rollback {
     public List<Delta> withdraw(RollbackLog.Writer program, Actor own) {
         RollbackLog log = rows.staging().rollbackLog();
         List<Delta> blanks = log.blanksOf(program);
-        DotSet events = DotSet.of(
-                        blanks.stream().flatMap(blank -> blank.events().stream()).toList())
+        DotSet events = DotSet.of(blanks.stream()
+                        .flatMap(blank -> blank.events().stream())
+                        .toList())
                 .union(log.spilledEvents(program));
         DotSet baseBefore = rows.clock().base();
         rows.forget(own, events);

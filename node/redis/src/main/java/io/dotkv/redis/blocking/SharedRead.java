@@ -1,22 +1,21 @@
 package io.dotkv.redis.blocking;
 
-import java.util.LinkedHashSet;
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.Set;
-import io.dotkv.commands.Reply;
 import com.google.common.collect.Lists;
 import io.dotkv.commands.Command;
+import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Key;
 import io.dotkv.redis.database.Requester;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Collectors;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,7 +49,8 @@ final class SharedRead {
             alike = new HashMap<>();
             for (Waiter each : waiters) {
                 if (each.plainRead() != null && !each.hasReply()) {
-                    alike.computeIfAbsent(readOf(each).readsOf(key), _ -> new ArrayList<>()).add(each);
+                    alike.computeIfAbsent(readOf(each).readsOf(key), _ -> new ArrayList<>())
+                            .add(each);
                 }
             }
         }

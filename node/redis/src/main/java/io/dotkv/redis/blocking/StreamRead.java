@@ -123,7 +123,9 @@ final class StreamRead implements Pop {
     /** Equal for the clients to which one read of this stream gives the same entries. */
     List<Command> readsOf(Key source) {
         return hasSeveralReads()
-                ? places().filter(at -> keyAt(at).equals(source)).map(this::readAt).toList()
+                ? places().filter(at -> keyAt(at).equals(source))
+                        .map(this::readAt)
+                        .toList()
                 : List.of(readAt(0));
     }
 

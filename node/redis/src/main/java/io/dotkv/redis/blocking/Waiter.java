@@ -173,12 +173,14 @@ final class Waiter {
             needed.add(session.caller().access(Access.Role.READ, database, key.bytes()));
         }
         session.caller()
-                .start(new Operation.Authorize(needed), result -> scheduler().execute(() -> {
-                    if (result instanceof Result.Done) {
-                        answer(reply);
-                    }
-                    onEnd.run();
-                }));
+                .start(
+                        new Operation.Authorize(needed),
+                        result -> scheduler().execute(() -> {
+                            if (result instanceof Result.Done) {
+                                answer(reply);
+                            }
+                            onEnd.run();
+                        }));
     }
 
     Scheduler scheduler() {

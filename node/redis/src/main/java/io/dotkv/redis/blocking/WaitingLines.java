@@ -1,7 +1,6 @@
 package io.dotkv.redis.blocking;
 
 import com.google.common.collect.Iterators;
-import java.util.LinkedHashMap;
 import com.google.common.collect.LinkedHashMultiset;
 import com.google.common.collect.Multiset;
 import io.dotkv.commands.Command;
@@ -12,7 +11,7 @@ import io.dotkv.redis.database.Requester;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -182,7 +181,7 @@ public final class WaitingLines implements Databases.Arrivals {
                 lines.remove(awaited);
                 watch.close();
             } else if (wasFirst && first().plainRead() == null) {
- // Readers take no turns, so other nodes need not hear of each.
+                // Readers take no turns, so other nodes need not hear of each.
                 watch.waitsSince(first().sinceNanos());
             }
         }
@@ -249,7 +248,8 @@ public final class WaitingLines implements Databases.Arrivals {
                 all = new ArrayList<>(waiters.sequencedKeySet());
                 kinds = looks.elementSet().size();
             }
-            Iterator<Waiter> left = Iterators.filter(all.iterator(), each -> each.plainRead() == null || !each.hasReply());
+            Iterator<Waiter> left =
+                    Iterators.filter(all.iterator(), each -> each.plainRead() == null || !each.hasReply());
             SharedRead shared = new SharedRead(awaited.key(), all);
             List<CompletableFuture<?>> caused = new ArrayList<>();
             Set<Command> exhausted = new HashSet<>();

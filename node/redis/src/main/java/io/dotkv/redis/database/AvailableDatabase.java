@@ -1,6 +1,5 @@
 package io.dotkv.redis.database;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import com.google.common.collect.Iterables;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
@@ -15,6 +14,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;

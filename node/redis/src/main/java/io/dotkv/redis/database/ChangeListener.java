@@ -7,7 +7,9 @@ import io.dotkv.kernel.Bytes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Publishes the keyspace notifications of the changes that this node makes for clients. Any thread; it must be short. */
+/**
+ * Publishes the keyspace notifications of the changes that this node makes for clients. Any thread; it must be short.
+ */
 public interface ChangeListener {
 
     ChangeListener NONE = new ChangeListener() {

@@ -1,6 +1,5 @@
 package io.dotkv.redis.database;
 
-import io.dotkv.replication.api.SpillCommands;
 import com.google.common.collect.Lists;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
@@ -15,6 +14,7 @@ import io.dotkv.replication.api.ProgramEpochs;
 import io.dotkv.replication.api.ProgramTicket;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.RunCommands;
+import io.dotkv.replication.api.SpillCommands;
 import io.dotkv.replication.api.StagedWrites;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.dotkv.redis.database;
 
-import io.dotkv.replication.api.StagedWrites;
 import io.dotkv.kernel.ClientMemory;
 import io.dotkv.replication.api.Consistency;
+import io.dotkv.replication.api.StagedWrites;
 
 /**
  * How commands run.
@@ -13,7 +13,12 @@ import io.dotkv.replication.api.Consistency;
  * @param spillWrites a program spills at so many writes at the latest. Only simulations choose less than the default
  */
 public record DatabaseSettings(
-        Consistency level, long timeoutNanos, int maxValueBytes, ClientMemory memory, AgreedSettings agreed, int spillWrites) {
+        Consistency level,
+        long timeoutNanos,
+        int maxValueBytes,
+        ClientMemory memory,
+        AgreedSettings agreed,
+        int spillWrites) {
 
     private static final long LEAST_REPLY_BYTES = 32 << 20;
 

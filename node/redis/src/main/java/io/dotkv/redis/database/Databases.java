@@ -1,6 +1,5 @@
 package io.dotkv.redis.database;
 
-import io.dotkv.redis.program.Announcement;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.dotkv.commands.Argument;
@@ -17,6 +16,7 @@ import io.dotkv.kernel.MemoryAccount;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.ports.Scheduler;
+import io.dotkv.redis.program.Announcement;
 import io.dotkv.replication.api.ClientApi;
 import io.dotkv.replication.api.CommandHome;
 import io.dotkv.replication.api.Failure;
@@ -269,7 +269,8 @@ public final class Databases {
                 database,
                 command.key(),
                 command.wakesWaiters(),
-                listeners.changes.eventsOf(command, executed, origin == null ? command.verb().name() : origin));
+                listeners.changes.eventsOf(
+                        command, executed, origin == null ? command.verb().name() : origin));
     }
 
     /** @param copies how many replicas have confirmed the change */

@@ -3,7 +3,6 @@ package io.dotkv.redis.database;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Executed;
-import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.LatchRequest;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.ByteBudget;
@@ -113,9 +112,7 @@ final class LatchedRun {
     CompletionStage<Reply> carryOut(SortedMap<Bytes, Bytes> groups, KeyProgram program) {
         receipts.join(caller);
         holds.add(caller.room().holdUnderLatches());
-        resumable = path.resumes() && caller.hostedCall() == null
-                ? new ResumableCommand(this, caller)
-                : null;
+        resumable = path.resumes() && caller.hostedCall() == null ? new ResumableCommand(this, caller) : null;
         return keyspace.carryOut(_ -> caller.onScheduler(ask(new ProgramStep.Begin(groups)))
                         .thenCompose(_ -> program.run(keyspace))
                         .exceptionally(Errors::of)

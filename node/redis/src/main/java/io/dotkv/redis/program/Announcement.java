@@ -3,11 +3,8 @@ package io.dotkv.redis.program;
 import io.dotkv.commands.KeyEvent;
 import io.dotkv.kernel.Key;
 import java.util.List;
-import io.dotkv.commands.Command;
-import io.dotkv.commands.Executed;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** What others hear of a program once its changes are durable. */
 public sealed interface Announcement {

@@ -1,10 +1,10 @@
 package io.dotkv.redis.program;
 
-import io.dotkv.commands.Executed;
-import org.jspecify.annotations.Nullable;
 import io.dotkv.commands.Command;
+import io.dotkv.commands.Executed;
 import io.dotkv.kernel.Key;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** What a {@link ProgramRun} asks about its user and its node. No method has a side effect or waits. */
 public interface RunFacts {

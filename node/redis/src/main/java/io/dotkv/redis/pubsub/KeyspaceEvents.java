@@ -1,10 +1,9 @@
 package io.dotkv.redis.pubsub;
 
-import io.dotkv.commands.Executed;
-import java.util.List;
-import io.dotkv.commands.Command;
 import io.dotkv.bus.Bus;
 import io.dotkv.bus.Topic;
+import io.dotkv.commands.Command;
+import io.dotkv.commands.Executed;
 import io.dotkv.commands.KeyEvent;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
@@ -13,6 +12,7 @@ import io.dotkv.redis.database.ChangeListener;
 import io.dotkv.redis.database.MessageRelay;
 import io.dotkv.redis.session.CommandTable;
 import io.dotkv.redis.session.ConfigParameter;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +26,9 @@ public record KeyspaceEvents(Bus bus) implements ConfigParameter {
         return new ChangeListener() {
             @Override
             public List<KeyEvent> eventsOf(Command command, Executed executed, String origin) {
-                return EventLetters.areOn(bus.eventLetters()) ? table.eventsOf(origin).of(command, executed) : List.of();
+                return EventLetters.areOn(bus.eventLetters())
+                        ? table.eventsOf(origin).of(command, executed)
+                        : List.of();
             }
 
             @Override

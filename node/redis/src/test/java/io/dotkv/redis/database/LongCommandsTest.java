@@ -48,6 +48,29 @@ class LongCommandsTest {
     }
 
     @Test
+    void aTransactionThatHasSpilledWakesTheClientsOfItsLaterKeys() {
+        other.block("BLPOP jobs 0");
+
+        assertThat(client.exec("SADD long" + many(at -> "m" + at), "RPUSH jobs a", "RPUSH jobs b"))
+                .isEqualTo("[17000, 1, 2]");
+
+        redis.pass(Duration.ofMillis(50));
+        assertThat(other.hasReply()).isTrue();
+        assertThat(other.read()).isEqualTo("[jobs, a]");
+    }
+
+    @Test
+    void aWatchedTransactionSpillsAndCommitsOnce() {
+        client.expect("WATCH long > OK");
+        int before = redis.commits();
+
+        assertThat(client.exec("SADD long" + many(at -> "m" + at), "SCARD long"))
+                .isEqualTo("[17000, 17000]");
+
+        assertThat(redis.commits() - before).isEqualTo(1);
+    }
+
+    @Test
     void aBadWordAtTheEndChangesNothing() {
         assertThat(client.call("ZADD z" + many(at -> at + " m" + at) + " bad last"))
                 .isEqualTo("-ERR value is not a valid float");

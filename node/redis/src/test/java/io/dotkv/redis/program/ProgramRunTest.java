@@ -2,10 +2,10 @@ package io.dotkv.redis.program;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dotkv.commands.KeyEvent;
-import io.dotkv.commands.EventClass;
 import io.dotkv.commands.Command;
+import io.dotkv.commands.EventClass;
 import io.dotkv.commands.Executed;
+import io.dotkv.commands.KeyEvent;
 import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.LatchRequest;
 import io.dotkv.commands.Reply;

@@ -1,6 +1,5 @@
 package io.dotkv.telemetry.activity;
 
-import io.dotkv.replication.api.SpillCommands;
 import com.google.common.primitives.Ints;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.proto.node.v1.RequestCounts;
@@ -19,6 +18,7 @@ import io.dotkv.replication.api.Operation;
 import io.dotkv.replication.api.RequestContext;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.RunCommands;
+import io.dotkv.replication.api.SpillCommands;
 import io.dotkv.replication.api.StrictOperation;
 import java.util.Arrays;
 import java.util.List;
@@ -82,8 +82,12 @@ public final class RequestTally {
             case LockOperation.ListLocks _, FeedOperation.ListGroups _, FeedOperation.Follow _ -> false;
             case ListFewKeys _, StrictOperation<?> _, LockOperation<?> _, FeedOperation<?> _, Operation.Invalid<?> _ ->
                 true;
-            case Operation.Explain _, Operation.Session _, Operation.Authorize _, CommitCommands _, SpillCommands _, CountCopies _ ->
-                false;
+            case Operation.Explain _,
+                    Operation.Session _,
+                    Operation.Authorize _,
+                    CommitCommands _,
+                    SpillCommands _,
+                    CountCopies _ -> false;
             case BatchOperation<?> _, AdminOperation<?> _, BackupOperation<?> _ -> false;
         };
     }

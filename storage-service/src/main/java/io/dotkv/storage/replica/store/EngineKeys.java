@@ -227,7 +227,10 @@ public final class EngineKeys extends RebuildKeys {
 
     /** The engine key of the earlier rows of one segment of a program. */
     public byte[] undoSegment(long program, int segment) {
-        return place(UNDO_SEGMENT, Long.BYTES + Integer.BYTES).putLong(program).putInt(segment).array();
+        return place(UNDO_SEGMENT, Long.BYTES + Integer.BYTES)
+                .putLong(program)
+                .putInt(segment)
+                .array();
     }
 
     public byte[] undoSegmentsEnd() {

@@ -1,7 +1,5 @@
 package io.dotkv.storage.replica.write;
 
-import java.util.function.Function;
-import java.util.BitSet;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.Dot;
@@ -20,6 +18,7 @@ import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.api.engine.View;
 import io.dotkv.storage.replica.store.EngineKeys;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,6 +26,7 @@ import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -39,8 +39,9 @@ import org.jspecify.annotations.Nullable;
  * entry  dot set of the program's events for the row, bytes row, 4 bytes CRC-32C of all before
  * </pre>
  *
- * <p>A large program {@linkplain #spill spills} its entries from time to time. They then become one {@link UndoSegment},
- * and leave the memory. A row can be in several segments, so these are restored from the last to the first.
+ * <p>A large program {@linkplain #spill spills} its entries from time to time. They then become one
+ * {@link UndoSegment}, and leave the memory. A row can be in several segments, so these are restored from the last to
+ * the first.
  *
  * <p>Invariant: nobody else changes the leaves of a key that an open program has written, also not in its element rows.
  *
@@ -83,7 +84,7 @@ public final class RollbackLog {
      */
     public record Leftover(SequencedMap<Key, Row> rows, List<byte[]> segments, DotSet events) {}
 
-    private record Spilled(long program, int number, byte[] encoded) {}
+    private record Spilled(long program, int number, Bytes encoded) {}
 
     private static final class Entry {
         final List<Dot> events = new ArrayList<>(1);
@@ -254,7 +255,8 @@ public final class RollbackLog {
             DotSet events = its.eventsOfEntries();
             its.spilledEvents = its.spilledEvents.union(events);
             its.segments.set(number);
-            spilled.add(new Spilled(its.number, number, new UndoSegment(takeEntries(its), events).encode()));
+            spilled.add(
+                    new Spilled(its.number, number, Bytes.wrap(new UndoSegment(takeEntries(its), events).encode())));
         }
     }
 
@@ -319,7 +321,7 @@ public final class RollbackLog {
         if (hasChanges()) {
             ended.forEach(row -> batch.delete(keys.undo(row.bytes())));
             ended.clear();
-            spilled.forEach(each -> batch.put(keys.undoSegment(each.program, each.number), each.encoded));
+            spilled.forEach(each -> batch.put(keys.undoSegment(each.program, each.number), each.encoded.array()));
             spilled.clear();
             endedSegments.forEach(segment -> batch.delete(segment.apply(keys)));
             endedSegments.clear();

@@ -1,17 +1,17 @@
 package io.dotkv.storage.replica.write;
 
-import io.dotkv.storage.api.engine.EngineException;
-import io.dotkv.kernel.Row;
-import io.dotkv.kernel.Key;
-import org.jspecify.annotations.Nullable;
-import io.dotkv.kernel.encoding.ByteReader;
+import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Row;
+import io.dotkv.kernel.encoding.ByteReader;
 import io.dotkv.kernel.encoding.ByteWriter;
+import io.dotkv.kernel.encoding.Encoding;
+import io.dotkv.kernel.encoding.MalformedException;
+import io.dotkv.storage.api.engine.EngineException;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
-import io.dotkv.kernel.encoding.MalformedException;
-import io.dotkv.kernel.Bytes;
-import io.dotkv.kernel.encoding.Encoding;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The rows of a replica as they were before one segment of a large program, and the events of that segment.
@@ -42,7 +42,9 @@ record UndoSegment(SequencedMap<Key, Row> rows, DotSet events) {
             ByteReader reader = ByteReader.checked(encoded);
             UndoSegment segment = new UndoSegment(new LinkedHashMap<>(), Encoding.readDotSet(reader));
             for (int left = reader.readSize(reader.remaining()); left > 0; left--) {
-                segment.rows.put(new Key(reader.readBytes()), Encoding.decodeRow(reader.readBytes().array()));
+                segment.rows.put(
+                        new Key(reader.readBytes()),
+                        Encoding.decodeRow(reader.readBytes().array()));
             }
             return segment;
         } catch (MalformedException e) {
