@@ -109,6 +109,7 @@ public final class SimulatedRedis implements AutoCloseable {
     private boolean areBusesStalled;
     private boolean losesNextCommit;
     private boolean refusesSpills;
+    private boolean areHostsStopping;
     private int undoneCommit;
     private Predicate<Command> isLost = _ -> false;
     private Predicate<Command> isDelayed = _ -> false;
@@ -212,6 +213,11 @@ public final class SimulatedRedis implements AutoCloseable {
     /** After so many further commits of programs, one is undone as by a change of the home. */
     public void undoCommitAfter(int others) {
         undoneCommit = commits + others + 1;
+    }
+
+    /** From now on, the nodes tell their forwarded programs that they serve no more. */
+    public void stopHosts() {
+        areHostsStopping = true;
     }
 
     /** From now on, homes have no room for the segments of large programs. */
@@ -343,7 +349,7 @@ public final class SimulatedRedis implements AutoCloseable {
         ForwardingPorts ports = new ForwardingPorts(self, lines, lines, time, bus);
         sessions.route(new ProgramForwarder(ports, sessions.databases()));
         programLines.add(lines);
-        hosts.add(new ProgramHost(sessions, ports, () -> true));
+        hosts.add(new ProgramHost(sessions, ports, () -> !areHostsStopping));
         Objects.requireNonNull(programServices.get(self.name())).serve(hosts.getLast());
     }
 

@@ -1,5 +1,6 @@
 package io.dotkv.redis.forward;
 
+import com.google.common.collect.Iterables;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.MemoryAccount;
@@ -96,6 +97,11 @@ public final class ProgramHost {
         finished.complete(null);
     }
 
+    /** Whether this node has stopped serving, and so a program has changed nothing. Another node can run it. */
+    private boolean hasFailedByStop(Reply reply) {
+        return Reply.hasCause(reply, Reply.Cause.NOT_APPLIED) && !isServing.getAsBoolean();
+    }
+
     /** The programs of one stream. They keep running if the stream breaks. */
     private final class IncomingStream implements Receiver<ToHome> {
 
@@ -189,7 +195,7 @@ public final class ProgramHost {
         }
 
         private ProgramOutcome outcomeOf(Session session, Reply reply) {
-            return session.caller().isGivenBack() || reply.equals(ReplyRoom.NO_ROOM)
+            return session.caller().isGivenBack() || reply.equals(ReplyRoom.NO_ROOM) || hasFailedByStop(reply)
                     ? NotBegun.UNABLE
                     : new ProgramOutcome.Done(
                             reply, session.caller().footprint(), ports.scripts().compiledFor(session));
@@ -228,17 +234,19 @@ public final class ProgramHost {
         }
 
         /** The sender sends the scripts of a pipeline again that have no reply. */
-        private static Reply beforeLackOfRoom(Reply ofAll) {
+        private Reply beforeLackOfRoom(Reply ofAll) {
             List<Reply> each = ofAll instanceof Reply.Items some ? some.items() : List.of();
-            int count = each.indexOf(ReplyRoom.NO_ROOM);
+            int count = !each.isEmpty() && Iterables.all(each, ProgramHost.this::hasFailedByStop)
+                    ? 0
+                    : each.indexOf(ReplyRoom.NO_ROOM);
             return count < 0 ? ofAll : count == 0 ? ReplyRoom.NO_ROOM : Reply.array(each.subList(0, count));
         }
 
-        private static CompletionStage<Reply> run(Session session, ClientProgram program) {
+        private CompletionStage<Reply> run(Session session, ClientProgram program) {
             if (program.isTransaction()) {
                 return TransactionCommands.runForwarded(session, program);
             } else if (program.isPipeline()) {
-                return ScriptPipeline.run(session, program.requests()).thenApply(IncomingStream::beforeLackOfRoom);
+                return ScriptPipeline.run(session, program.requests()).thenApply(this::beforeLackOfRoom);
             }
             Request request = program.requests().getFirst();
             return session.run(

@@ -186,6 +186,23 @@ class ProgramReceiptsTest {
         assertThat(lines.sentTo()).containsExactly("a", "c");
     }
 
+    /** The client's node still takes the stopping node for the home. */
+    @Test
+    void aProgramRunsAgainIfItsHostStopsWhileItWaits() {
+        lines.hold(FromHome.Ended.class::isInstance);
+        redis.delayCommands(command -> command.verb().name().equals("incr"), MOMENT.multipliedBy(2));
+        send("INCR n");
+        redis.pass(MOMENT);
+        redis.stopHosts();
+        redis.loseCommands(_ -> true);
+        redis.pass(MOMENT.multipliedBy(2));
+        redis.loseCommands(_ -> false);
+
+        lines.release();
+
+        assertThat(client.read()).isEqualTo("[1]");
+    }
+
     private String execLosing(Class<?> lost, String... commands) {
         lines.hold(lost::isInstance);
         return execAndBreak(commands);
