@@ -25,24 +25,29 @@ import java.util.concurrent.TimeUnit;
  * <p>The request is done with its answer, and does not wait for its remaining calls. Otherwise a replica that hangs
  * would keep the memory for the groups of all answered requests taken.
  *
- * <p>Receipts age at the proposer while this machine sleeps. So a sleep shortens the time in which a write may be
- * proposed, or the write could outlast its receipt and be applied again.
+ * <p>Receipts age at the proposer while this machine sleeps, so a write could outlast its receipt and be applied again.
+ * A step of the wall clock does not tell the length of a sleep, because the clock may also have been set back. So a
+ * write is not proposed after a step in either direction.
  */
 final class PendingTransaction extends RunningCoordination<TransactionCoordination.Effect> {
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final StrictCall call;
     private final TransactionCoordination core;
     private final CompletableFuture<Result<Chosen>> result = new CompletableFuture<>();
     private final long skippedNanos;
+    private final long startedMillis;
+    private final long startedNanos;
     private long rowBytes;
 
     PendingTransaction(StrictCall call, PartitionId partition, ProposerRoute route, RequestPorts port) {
         super("coordinate transaction", port);
         this.call = call;
         this.skippedNanos = port.clock().skippedNanos();
-        this.core =
-                new TransactionCoordination(call, partition, route, port.clock().monotonicNanos());
+        this.startedMillis = port.clock().wallMillis();
+        this.startedNanos = port.clock().monotonicNanos();
+        this.core = new TransactionCoordination(call, partition, route, startedNanos);
         span.set("dotkv.partition", partition.number());
     }
 
@@ -67,8 +72,14 @@ final class PendingTransaction extends RunningCoordination<TransactionCoordinati
     }
 
     private long proposalDeadlineNanos() {
-        long sleptNanos = call.transaction().isRead() ? 0 : port.clock().skippedNanos() - skippedNanos;
-        return call.deadlineNanos() - sleptNanos;
+        return !call.transaction().isRead() && hasClockStepped() ? startedNanos : call.deadlineNanos();
+    }
+
+    /** The readings of wall time enclose those of monotonic time, so a thread that is held up finds no step back. */
+    private boolean hasClockStepped() {
+        long awakeNanos = port.clock().monotonicNanos() - startedNanos;
+        long wallNanos = TimeUnit.MILLISECONDS.toNanos(port.clock().wallMillis() - startedMillis);
+        return awakeNanos - wallNanos > STEP_NANOS || port.clock().skippedNanos() - skippedNanos > STEP_NANOS;
     }
 
     private PaxosCall countingSleeps(PaxosCall sent) {

@@ -236,8 +236,9 @@ class RequestIdsOfStrictKeysTest {
         assertRetriesCountOnce(besides(proposer).getFirst());
     }
 
-    @Test
-    void anAttemptThatSleepsLongerThanItsReceiptLivesIsNotAppliedAgain() {
+    @ParameterizedTest
+    @ValueSource(longs = {0, 13_800, 14_200, 3_600_000})
+    void anAttemptThatSleepsLongerThanItsReceiptLivesIsNotAppliedAgain(long setBackMillis) {
         write(AT_ONCE);
         ScriptedNode awake = proposer();
         ScriptedNode sleeper = besides(awake).getFirst();
@@ -245,6 +246,7 @@ class RequestIdsOfStrictKeysTest {
         c.cut(sleeper.name(), awake.name());
         var first = add(sleeper, id);
         sleeper.sleep(14 * SECOND);
+        sleeper.machine().clock().jump(-setBackMillis);
         c.disconnect(sleeper.name(), awake.name());
         c.heal();
         assertThat(sum(add(awake, id))).isEqualTo(AT_ONCE + 1);
