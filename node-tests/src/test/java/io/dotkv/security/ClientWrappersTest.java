@@ -219,15 +219,15 @@ final class ClientWrappersTest {
     }
 
     @Test
-    void everyOperationButASessionOrACommitCountsForTheRateOfItsUser() {
+    void everyOperationButASessionACommitOrASpillCountsForTheRateOfItsUser() {
         Principal admin = login("admin", Role.ADMIN, "");
         policy.getUsersBuilder(0).getLimitsBuilder().setRequestsPerSecond(1);
         cluster.store(policy.build());
         Operation<PlainValues> get = new Operation.Read(Key.of("k"), Consistency.ONE, 0);
         var _ = begin(admin, new BatchOperation.GetMany(Collections.nCopies(1000, get), Portion.USUAL_BYTES));
         List<Operation<?>> all = SampleOperations.all("k");
-        assertDenied(admin, all.subList(0, all.size() - 2), "RATE_LIMITED");
-        assertAllowed(admin, all.subList(all.size() - 2, all.size()));
+        assertDenied(admin, all.subList(0, all.size() - 3), "RATE_LIMITED");
+        assertAllowed(admin, all.subList(all.size() - 3, all.size()));
     }
 
     @Test

@@ -27,6 +27,7 @@ import io.dotkv.replication.api.ProgramEpochs;
 import io.dotkv.replication.api.RestoreJob;
 import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.api.ScrubJob;
+import io.dotkv.replication.api.SpillCommands;
 import io.dotkv.replication.api.StagedWrites;
 import io.dotkv.replication.api.StrictOperation;
 import io.dotkv.replication.api.Watch;
@@ -65,6 +66,7 @@ final class SampleOperations {
                                 new CountCopies(new TreeMap<>(), 1, 0),
                                 new ListFewKeys(List.of(0), Consistency.ONE, 0),
                                 new CommitCommands(new StagedWrites(false), Consistency.ONE, 1, 0, new ProgramEpochs()),
+                                new SpillCommands(new StagedWrites(true), Consistency.ONE, 1, 0, new ProgramEpochs()),
                                 new Operation.Session()))
                 .flatMap(List::stream)
                 .toList();
