@@ -57,6 +57,7 @@ final class CommandCoordination {
     private static final int BEGINNING_PARTS = 10;
 
     private static final String NO_ANSWER = "no answer";
+    private static final String NO_HOME = "its replicas have not agreed on a home that this node reaches";
     private static final Result<Executed> UNCONFIRMED = new Result.Unknown<>(
             new Failure(
                     Failure.Reason.DEADLINE,
@@ -385,7 +386,7 @@ final class CommandCoordination {
                     ? new CommandEffect.CatchUp(node, command.key(), idToAskFor(command))
                     : execute(node, route.knowsExpiry(node) ? 1 : runLength(node), false);
         } else if (hasEpochs && home == null) {
-            trouble = "its replicas have not agreed on a home that this node reaches";
+            trouble = NO_HOME;
             return new CommandEffect.AwaitHome(partition);
         } else if (home != null && route.mayHaveRunBeside(home) && !mayRepeat(command)) {
             trouble = "another replica than its home has not answered";
@@ -550,6 +551,7 @@ final class CommandCoordination {
 
     private CommandEffect.Execute execute(NodeId node, int count, boolean hasAsked, HomeEpoch epoch) {
         sent = count;
+        trouble = trouble.equals(NO_HOME) ? NO_ANSWER : trouble;
         boolean isBatched = !epoch.isNone();
         Retries retries =
                 isBatched && !sequence.isStaged() && !sequence.operation().mayBeRetry()
