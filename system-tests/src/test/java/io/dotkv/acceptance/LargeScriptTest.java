@@ -22,8 +22,8 @@ final class LargeScriptTest {
 
     @Test
     void theScriptRunsOnceAndAnotherClientSeesNoPartOfIt() throws IOException {
-        try (RunningCluster cluster = new RunningCluster(
-                        3, node -> node.withRedis().start());
+        try (RunningCluster cluster =
+                        new RunningCluster(3, node -> node.withRedis().start());
                 RespClient monitor = cluster.node(2).connectRedis();
                 RespClient client = cluster.node(2).connectRedis();
                 RespClient other = cluster.node(3).connectRedis()) {
