@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -64,6 +65,7 @@ class LargeProgramsTest {
     private Refusal.Cause cause = Refusal.Cause.NONE;
     private boolean losesNews;
     private boolean losesUndoSegments;
+    private boolean hangsInSpills;
 
     /** How many more writes reach the disk of n1. */
     private int writesLeft = Integer.MAX_VALUE;
@@ -113,7 +115,12 @@ class LargeProgramsTest {
 
     private Storage counted(String node, Storage real) {
         return new TamperedStorage(real)
-                .on(BatchCall.SpillProgram.class, call -> real.call(count(Moment.SPILL, call)))
+                .on(
+                        BatchCall.SpillProgram.class,
+                        call -> real.call(count(Moment.SPILL, call))
+                                .thenCompose(done -> hangsInSpills
+                                        ? new CompletableFuture<>()
+                                        : CompletableFuture.completedFuture(done)))
                 .on(BatchCall.FetchSegments.class, call -> real.call(count(Moment.COPY, call)))
                 .on(
                         BatchCall.StoreSegments.class,
@@ -269,6 +276,24 @@ class LargeProgramsTest {
         assertThat(ofBatch).isNotDone();
         assertThat(c.await(ofBatch)).isEqualTo("3000");
         healAndCheckThatNothingIsLeft();
+    }
+
+    /** The program renews its latches at the next home, so its own one would otherwise wait until they expire. */
+    @Test
+    void aHomeThatIsReplacedUndoesItsOpenProgramsAtOnce() {
+        start(SimulatedCluster.Setup.of(3), 1);
+        ask("n2", "SET k 10");
+        hangsInSpills = true;
+        var _ = sendUntil("n1", "MULTI;INCR k;MSET q:1 1;INCR s;EXEC", Moment.SPILL, 1);
+
+        c.cut("n1", "n2");
+        assertThat(ask("n2", "INCRBY k 5")).isEqualTo("15");
+        assertThat(segmentsOf(Objects.requireNonNull(engines.get("n1")))).isNotEmpty();
+
+        assertThat(ask("n1", "GET k")).isEqualTo("15");
+        c.pass(50 * MILLI);
+
+        assertThat(segmentsOf(Objects.requireNonNull(engines.get("n1")))).isEmpty();
     }
 
     @Test

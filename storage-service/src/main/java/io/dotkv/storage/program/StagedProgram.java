@@ -57,6 +57,7 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
     private volatile boolean isInTheWay;
     private volatile boolean isWithdrawn;
     private volatile boolean holdsUpCatchUp;
+    private volatile boolean isInEpoch;
     private long heldBytes;
     private int idleTicks;
 
@@ -174,6 +175,15 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
     /** Whether a pull or batch with events that its replica lacks has waited for the program. */
     public boolean holdsUpCatchUp() {
         return holdsUpCatchUp;
+    }
+
+    public void runsInEpoch() {
+        isInEpoch = true;
+    }
+
+    /** Whether the program can be committed only while its storage is the home. */
+    public boolean isInEpoch() {
+        return isInEpoch;
     }
 
     void withdrawn() {

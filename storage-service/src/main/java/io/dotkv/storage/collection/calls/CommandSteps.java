@@ -314,6 +314,9 @@ final class CommandSteps {
         if (owner == null) {
             return runInCache(replica.commands(), command, attempt, null);
         }
+        if (!request.mode().epoch().isNone()) {
+            owner.runsInEpoch();
+        }
         OpenKeys keys = owner.openKeysAt(replica);
         while (true) {
             long before = keys.weightOf(command.key());

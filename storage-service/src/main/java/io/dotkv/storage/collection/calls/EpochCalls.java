@@ -11,6 +11,7 @@ import io.dotkv.storage.api.HomePromise.Standing;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.commit.HomeBatches;
+import io.dotkv.storage.program.StagedProgram;
 import io.dotkv.storage.program.StagedPrograms;
 import io.dotkv.storage.replica.Replica;
 import java.util.ArrayList;
@@ -116,6 +117,10 @@ final class EpochCalls {
                 replica.epochs().take(request, isStopping, nowNanos);
                 needsFlush |= !before.equals(replica.epochs().promised())
                         && !(before.isNone() && request.next().counter() == 1);
+                int own = state.assignment().nodeNumber();
+                if (before.home() == own && replica.epochs().promised().home() != own) {
+                    undoProgramsAt(replica);
+                }
                 if (request.action() == EpochRequest.Action.RESIGN) {
                     resigning.put(replica, request.expected());
                     if (avoidedNanos.containsKey(request.expected().home())) {
@@ -130,6 +135,11 @@ final class EpochCalls {
         CompletionStage<?> ready =
                 resigning.isEmpty() || !areIdle(resigning.sequencedKeySet()) ? isFlushed : resign(state, resigning);
         return ready.thenApply(_ -> answer(state, poll));
+    }
+
+    /** The open programs of a replaced home cannot commit, and the batches of the next one would wait for them. */
+    private void undoProgramsAt(Replica replica) {
+        programs.openAt(replica).stream().filter(StagedProgram::isInEpoch).forEach(programs::undo);
     }
 
     private CompletionStage<?> resign(StorageState state, SequencedMap<Replica, HomeEpoch> resigning) {
