@@ -172,6 +172,36 @@ final class ForwardedScriptsTest {
         }
     }
 
+    /** Long names make the notifications far larger than the memory of the bus, and of the program. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aScriptThatSpillsSendsAllItsEventsInOrder(int node) {
+        String prefix = "travel:many:" + node + ":" + "x".repeat(1_000);
+        String channel = "__keyevent@0__:incrby";
+        int writes = 25_000;
+        try (RespClient client = nodes.client(node);
+                RespClient subscriber = nodes.client(2)) {
+            client.call("CONFIG", "SET", "notify-keyspace-events", "E$");
+            subscriber.call("SUBSCRIBE", channel);
+            client.send("EVAL", """
+                    for at = 1, ARGV[2] do
+                      redis.call('incr', KEYS[1] .. at % 7)
+                      if at % 4000 == 0 then redis.call('publish', ARGV[1], 'own') end
+                    end
+                    """, 1, prefix, channel, writes);
+
+            for (int at = 1; at <= writes; at++) {
+                assertThat(((List<?>) subscriber.read()).getLast()).hasToString(prefix + at % 7);
+                if (at % 4_000 == 0) {
+                    assertThat(((List<?>) subscriber.read()).getLast()).hasToString("own");
+                }
+            }
+            client.read();
+            assertThat(client.call("CONFIG", "SET", "notify-keyspace-events", ""))
+                    .isEqualTo("OK");
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
     void aKeyThatAScriptHasReadIsTracked(int node) {

@@ -137,6 +137,12 @@ public final class Bus implements AutoCloseable {
         return new Published(receivers, room);
     }
 
+    /** Ends when few messages wait for each other node of the region. */
+    public CompletableFuture<?> room() {
+        return CompletableFuture.allOf(
+                service.sessions().stream().map(BusSession::room).toArray(CompletableFuture[]::new));
+    }
+
     /** As {@link #settled}, and gives whether every live member has answered whose invalidations are needed. */
     public CompletionStage<Boolean> acknowledged() {
         return links.acknowledged();

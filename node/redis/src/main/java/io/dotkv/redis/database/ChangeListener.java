@@ -5,6 +5,8 @@ import io.dotkv.commands.Executed;
 import io.dotkv.commands.KeyEvent;
 import io.dotkv.kernel.Bytes;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +22,11 @@ public interface ChangeListener {
 
         @Override
         public void publish(int database, Bytes key, KeyEvent event, @Nullable MessageRelay relay) {}
+
+        @Override
+        public CompletionStage<?> room(@Nullable MessageRelay relay) {
+            return CompletableFuture.completedFuture(true);
+        }
     };
 
     /**
@@ -35,4 +42,7 @@ public interface ChangeListener {
      * @param relay takes the messages if the client is at another node; null if it is at this one
      */
     void publish(int database, Bytes key, KeyEvent event, @Nullable MessageRelay relay);
+
+    /** Completes when few of the notifications so far still wait for other nodes. */
+    CompletionStage<?> room(@Nullable MessageRelay relay);
 }

@@ -273,6 +273,10 @@ public final class Databases {
                         command, executed, origin == null ? command.verb().name() : origin));
     }
 
+    CompletionStage<?> roomForNotifications(Requester caller) {
+        return listeners.changes.room(caller.relay());
+    }
+
     /** @param copies how many replicas have confirmed the change */
     void announce(Requester caller, Announcement.Change change, int copies) {
         caller.confirmedBy(copies);

@@ -25,7 +25,6 @@ import io.dotkv.replication.api.StagedWrites;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -442,37 +441,9 @@ final class LatchedRun {
     }
 
     private void announce(ProgramEffect.Announce announce) {
-        Iterator<Announcement> rest = announce.announcements().iterator();
-        var _ = Requester.repeat(() -> {
-                    while (rest.hasNext()) {
-                        CompletionStage<?> sending = giveOut(rest.next(), announce.copies());
-                        if (sending != null) {
-                            return sending.handle((_, _) -> true);
-                        }
-                    }
-                    return CompletableFuture.completedFuture(false);
-                })
+        var _ = new Announcer(sender.databases(), caller, authors, announce, hasSpilled())
+                .run()
                 .thenRun(() -> decide(run::announced));
-    }
-
-    /**
-     * Tells listeners of a change that the program has made, or sends a message that it has published. Returns the
-     * stage that the next announcement has to wait for, or null. An exception is only logged, because the changes are
-     * already durable.
-     */
-    private @Nullable CompletionStage<?> giveOut(Announcement announcement, int copies) {
-        try {
-            return switch (announcement) {
-                case Announcement.Message(Supplier<CompletionStage<?>> send) -> send.get();
-                case Announcement.Change change -> {
-                    sender.databases().announce(authors.getOrDefault(change, caller), change, copies);
-                    yield null;
-                }
-            };
-        } catch (RuntimeException e) {
-            Errors.defect(e);
-            return null;
-        }
     }
 
     /** A run of database 0 adds no prefix, so it also serves the stored keys of a {@link KeyPair}. */

@@ -15,4 +15,7 @@ public interface MessageRelay {
 
     /** Sends a keyspace notification or a line of {@code MONITOR}. Drops it if the stream to that node is congested. */
     void offer(Topic topic, Bytes payload);
+
+    /** Completes when that node has taken all messages so far, and has room for more. */
+    CompletionStage<?> room();
 }

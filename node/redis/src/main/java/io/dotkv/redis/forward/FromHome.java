@@ -35,6 +35,9 @@ public sealed interface FromHome {
      */
     record Calls(long id, List<EndedCall> calls) implements FromHome {}
 
+    /** The program has sent many notifications, and waits for {@link ToHome.Proceed}. */
+    record AwaitRoom(long id) implements FromHome {}
+
     /** The program has to write without a receipt, and waits for {@link ToHome.Waived}. */
     record Waive(long id) implements FromHome {}
 

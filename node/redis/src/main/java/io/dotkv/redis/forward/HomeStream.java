@@ -176,6 +176,12 @@ final class HomeStream implements ProgramStreams.Receiver<FromHome> {
                     calls.forEach(pending.onCall);
                 }
             }
+            case FromHome.AwaitRoom(long id) -> {
+                SentProgram pending = heardOf(id);
+                if (pending != null) {
+                    var _ = pending.awaitRoom().thenRun(() -> transmit(new ToHome.Proceed(id)));
+                }
+            }
             case FromHome.Waive(long id) -> {
                 SentProgram pending = heardOf(id);
                 if (pending != null && pending.waive()) {

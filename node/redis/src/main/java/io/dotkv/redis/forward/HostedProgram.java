@@ -83,7 +83,6 @@ final class HostedProgram implements RemoteClient {
 
     @Override
     public CompletionStage<?> publish(Topic topic, Bytes payload) {
-        CompletableFuture<Boolean> room;
         boolean waits;
         synchronized (this) {
             if (!hasRoom.getNow(true)) {
@@ -91,17 +90,32 @@ final class HostedProgram implements RemoteClient {
             }
             windowBytes += MESSAGE_OVERHEAD_BYTES + topic.name().length() + payload.length();
             waits = windowBytes >= WINDOW_BYTES;
-            if (waits) {
-                windowBytes = 0;
-                hasRoom = new CompletableFuture<>();
-            }
-            room = hasRoom;
         }
-        if (waits) {
-            Scheduler.Cancellable timer = scheduler.schedule(() -> room.complete(!stream.isBehind()), PATIENCE_NANOS);
-            var _ = room.thenRun(timer::cancel);
-        }
+        CompletionStage<?> room = waits ? beginWait() : CompletableFuture.completedFuture(true);
         stream.send(new Relayed(id, topic, payload, waits ? Relayed.Kind.AWAITED : Relayed.Kind.PUBLISHED));
+        return room;
+    }
+
+    @Override
+    public CompletionStage<?> room() {
+        synchronized (this) {
+            if (!hasRoom.getNow(true)) {
+                return hasRoom;
+            }
+        }
+        CompletionStage<?> room = beginWait();
+        stream.send(new FromHome.AwaitRoom(id));
+        return room;
+    }
+
+    private CompletionStage<?> beginWait() {
+        CompletableFuture<Boolean> room = new CompletableFuture<>();
+        synchronized (this) {
+            windowBytes = 0;
+            hasRoom = room;
+        }
+        Scheduler.Cancellable timer = scheduler.schedule(() -> room.complete(!stream.isBehind()), PATIENCE_NANOS);
+        var _ = room.thenRun(timer::cancel);
         return room;
     }
 

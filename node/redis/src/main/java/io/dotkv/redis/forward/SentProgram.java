@@ -75,6 +75,11 @@ final class SentProgram {
         return room;
     }
 
+    /** The stage completes when the bus has room after all messages so far, also those for which nobody waits. */
+    CompletionStage<?> awaitRoom() {
+        return bus == null ? CompletableFuture.completedFuture(true) : bus.room();
+    }
+
     /**
      * Publishes all messages of a committed program that have not been published yet.
      *

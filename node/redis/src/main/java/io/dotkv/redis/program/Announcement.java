@@ -16,6 +16,9 @@ public sealed interface Announcement {
      */
     record Change(int database, Key key, boolean wakesWaiters, List<KeyEvent> events) implements Announcement {}
 
+    /** Changes that follow each other. The list makes each of them only when it is asked for. */
+    record Changes(List<Change> all) implements Announcement {}
+
     /** A published message. The next announcement waits for the stage of its sending. */
     record Message(Supplier<CompletionStage<?>> send) implements Announcement {}
 }

@@ -2,11 +2,13 @@ package io.dotkv.redis.program;
 
 import io.dotkv.commands.Command;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.collections.Range;
 import io.dotkv.replication.api.StagedWrites;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -16,9 +18,6 @@ import org.jspecify.annotations.Nullable;
  * for listeners and blocked clients, or a published message. It is sent only after the commit.
  */
 final class UncommittedChanges {
-
-    /** A program that goes on spilling drops the keyspace notifications beyond this memory. */
-    private static final long NOTIFICATION_BYTES = StagedWrites.MAX_ATOMIC_BYTES / 4 * 3;
 
     private static final int CHANGE_BYTES = 64;
 
@@ -32,11 +31,16 @@ final class UncommittedChanges {
     private final Set<Key> woken = new HashSet<>();
 
     private int committedChanges;
+    private @Nullable PackedChanges packed;
+
+    /** The range of the last announcement, if the next change may join it. */
+    private PackedChanges.@Nullable Range openRange;
+
     private List<Announcement> announcements = new ArrayList<>();
     private StagedWrites staged;
     private long heldBytes;
 
-    /** Those of the held bytes that are for changes. */
+    /** Those of the held bytes that a spill makes up for, because they grow only with the keys and the first writes. */
     private long changeBytes;
 
     private int copies = Integer.MAX_VALUE;
@@ -79,29 +83,48 @@ final class UncommittedChanges {
 
     void holdBack(Announcement announcement, long sizeBytes) {
         announcements.add(announcement);
+        openRange = null;
         heldBytes += sizeBytes;
     }
 
     /**
-     * Notes a change of a key. A program that has spilled can make any number of them, so it keeps one announcement
-     * for the waiters of each key, and as many notifications as there is room for.
+     * Notes a change of a key. A program that has spilled can make very many of them. So it packs those that have
+     * notifications, and of the others it keeps one for the waiters of each key.
      */
     void changed(Key key, Announcement.Change change) {
         written.add(key);
-        if (staged.hasSpilled() && (change.events().isEmpty() || changeBytes >= NOTIFICATION_BYTES)) {
+        long sizeBytes = CHANGE_BYTES + key.bytes().length();
+        if (!staged.hasSpilled()) {
+            keep(change, sizeBytes);
+            changeBytes += sizeBytes;
+        } else if (change.events().isEmpty()) {
             if (change.wakesWaiters() && woken.add(key)) {
-                keep(new Announcement.Change(change.database(), change.key(), true, List.of()), 0);
+                keep(change, 0);
             }
-        } else if (staged.hasSpilled() && !changes.isEmpty() && change.equals(changes.getLast())) {
-            keep(changes.getLast(), Long.BYTES);
-        } else {
-            keep(change, CHANGE_BYTES + key.bytes().length());
+        } else if (!pack(change)) {
+            keep(change, sizeBytes);
         }
+    }
+
+    private boolean pack(Announcement.Change change) {
+        PackedChanges all = Objects.requireNonNullElseGet(packed, PackedChanges::new);
+        packed = all;
+        if (!all.add(change)) {
+            return false;
+        }
+        heldBytes += Integer.BYTES;
+        if (openRange == null) {
+            PackedChanges.Range range = all.new Range();
+            keep(new Announcement.Changes(range), CHANGE_BYTES);
+            openRange = range;
+        } else {
+            openRange.extend();
+        }
+        return true;
     }
 
     private void keep(Announcement change, long sizeBytes) {
         holdBack(change, sizeBytes);
-        changeBytes += sizeBytes;
         changes.add(change);
     }
 
@@ -117,6 +140,7 @@ final class UncommittedChanges {
     @Nullable
     ProgramEffect commit() {
         written.clear();
+        openRange = null;
         if (staged.isEmpty()) {
             return null;
         }
@@ -145,6 +169,8 @@ final class UncommittedChanges {
         announcements = new ArrayList<>();
         changes.clear();
         woken.clear();
+        packed = null;
+        openRange = null;
         committedChanges = 0;
         heldBytes = 0;
         changeBytes = 0;

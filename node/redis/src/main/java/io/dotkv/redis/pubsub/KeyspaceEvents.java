@@ -13,11 +13,12 @@ import io.dotkv.redis.database.MessageRelay;
 import io.dotkv.redis.session.CommandTable;
 import io.dotkv.redis.session.ConfigParameter;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes keyspace notifications, and is the parameter that switches them. Nothing waits for them: when the bus has
- * no room they are dropped. Any thread.
+ * Publishes keyspace notifications, and is the parameter that switches them. Only a large program waits for them. When
+ * the bus has no room they are dropped. Any thread.
  */
 public record KeyspaceEvents(Bus bus) implements ConfigParameter {
 
@@ -34,6 +35,11 @@ public record KeyspaceEvents(Bus bus) implements ConfigParameter {
             @Override
             public void publish(int database, Bytes key, KeyEvent event, @Nullable MessageRelay relay) {
                 KeyspaceEvents.this.publish(database, key, event, relay);
+            }
+
+            @Override
+            public CompletionStage<?> room(@Nullable MessageRelay relay) {
+                return relay == null ? bus.room() : relay.room();
             }
         };
     }

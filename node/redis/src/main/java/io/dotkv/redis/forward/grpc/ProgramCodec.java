@@ -175,6 +175,7 @@ final class ProgramCodec {
         switch (message) {
             case FromHome.Pong(long homeNanos) -> response.setHomeNanos(homeNanos);
             case FromHome.Waive(long id) -> response.setId(id).setWaive(true);
+            case FromHome.AwaitRoom(long id) -> response.setId(id).setAwaitsRoom(true);
             case FromHome.Relayed relayed -> response.setId(relayed.id()).setMessage(encodeRelayed(relayed));
             case FromHome.Calls(long id, List<EndedCall> calls) -> addCalls(calls, response.setId(id));
             case FromHome.Ended(long id, List<EndedCall> calls, ProgramOutcome outcome) -> {
@@ -195,6 +196,7 @@ final class ProgramCodec {
         return switch (response.getContentCase()) {
             case HOME_NANOS -> new FromHome.Pong(response.getHomeNanos());
             case WAIVE -> new FromHome.Waive(id);
+            case AWAITS_ROOM -> new FromHome.AwaitRoom(id);
             case MESSAGE -> decodeRelayed(id, response.getMessage());
             case RESULT -> new FromHome.Ended(id, calls, decodeResult(response.getResult()));
             case REFUSAL -> new FromHome.Ended(id, calls, decodeRefusal(response.getRefusal()));
