@@ -154,7 +154,9 @@ final class SampleOperations {
                 new AdminOperation.PullNow(false),
                 new AdminOperation.GetPulls(),
                 new BackupOperation.DescribeSource(0),
-                new BackupOperation.ReadSnapshot("", 0, 0, _ -> new CompletableFuture<>()),
+                new BackupOperation.BeginInstant("", 0),
+                new BackupOperation.KeepInstant(1, List.of(), false, 0),
+                new BackupOperation.ReadSnapshot("", 0, 0, null, _ -> new CompletableFuture<>()),
                 new BackupOperation.RecordBackup("", 1, 0));
     }
 

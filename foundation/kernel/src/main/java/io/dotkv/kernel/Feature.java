@@ -15,7 +15,10 @@ public enum Feature {
     STRICT_CHOICE(9),
 
     /** Programs that move their writes to the disk, and batches that have their writes in segments. */
-    SEGMENTS(9);
+    SEGMENTS(9),
+
+    /** Homes that pause together, and keep their rows of that instant for a backup. */
+    PINS(9);
 
     /** The format of this build. No feature and no data folder has a later one. */
     public static final int CURRENT_FORMAT = 9;

@@ -227,6 +227,8 @@ final class AccessTable {
         allow(
                 OPERATE,
                 BackupServiceGrpc.getDescribeSourceMethod(),
+                BackupServiceGrpc.getBeginInstantMethod(),
+                BackupServiceGrpc.getKeepInstantMethod(),
                 BackupServiceGrpc.getReadSnapshotMethod(),
                 BackupServiceGrpc.getRecordBackupMethod());
         allow(ADMIN, BackupServiceGrpc.getBeginRestoreMethod(), BackupServiceGrpc.getRestoreRowsMethod());

@@ -11,6 +11,7 @@ import io.dotkv.storage.api.strict.KeySpace;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** A step of a backup, which an operator may take, or of a restore, which takes an admin. */
 public sealed interface BackupOperation<R> extends Operation<R> {
@@ -22,7 +23,8 @@ public sealed interface BackupOperation<R> extends Operation<R> {
     @Override
     default List<Access> access() {
         return switch (this) {
-            case DescribeSource _, ReadSnapshot _, RecordBackup _ -> List.of(Role.OPERATE.anywhere());
+            case DescribeSource _, BeginInstant _, KeepInstant _, ReadSnapshot _, RecordBackup _ ->
+                List.of(Role.OPERATE.anywhere());
             case BeginRestore _, RestoreRows _ -> List.of(Role.ADMIN.anywhere());
         };
     }
@@ -42,14 +44,46 @@ public sealed interface BackupOperation<R> extends Operation<R> {
         }
     }
 
+    /** Has the homes of the region pause together, and keep their rows of that instant. */
+    record BeginInstant(String clusterId, long deadlineNanos) implements BackupOperation<PinnedInstant> {}
+
+    /**
+     * An instant whose rows the homes keep.
+     *
+     * @param id 0 if this cluster can have no instant at present
+     * @param whyNone the reason for that
+     * @param partitions the home and the clock of each, in order. Their rows are not known yet
+     */
+    record PinnedInstant(long id, long wallMillis, List<Snapshot> partitions, String whyNone) {}
+
+    /** Has some homes keep the rows of an instant for another minute, or release them. */
+    record KeepInstant(long id, List<NodeId> homes, boolean releases, long deadlineNanos)
+            implements BackupOperation<InstantState> {}
+
+    /** Whether the homes have the rows of an instant. */
+    enum InstantState {
+        KEPT,
+        /** A home has not answered. */
+        UNKNOWN,
+        LOST
+    }
+
+    /** The rows that a home keeps of an instant. */
+    record Pinned(long id, NodeId home) {}
+
     /**
      * Passes all rows of a partition to a taker. They count only if the result is done.
      *
      * @param attempt selects the preferred replica
+     * @param pinned null for the present rows
      * @param taker completes with true when more rows may follow, and with false when the client is gone
      */
     record ReadSnapshot(
-            String clusterId, int partition, int attempt, Function<List<KeyedRow>, CompletionStage<Boolean>> taker)
+            String clusterId,
+            int partition,
+            int attempt,
+            @Nullable Pinned pinned,
+            Function<List<KeyedRow>, CompletionStage<Boolean>> taker)
             implements BackupOperation<Snapshot> {
 
         @Override

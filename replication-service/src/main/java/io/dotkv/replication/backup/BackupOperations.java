@@ -4,6 +4,8 @@ import io.dotkv.replication.api.BackupOperation;
 import io.dotkv.replication.api.RestoreJob;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.route.FailureMessages;
+import io.dotkv.storage.api.RowPage.KeyedRow;
+import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -28,6 +30,9 @@ public final class BackupOperations {
     public CompletionStage<?> begin(BackupOperation<?> operation) {
         return switch (operation) {
             case BackupOperation.DescribeSource(long deadlineNanos) -> backups.describe(deadlineNanos);
+            case BackupOperation.BeginInstant(String clusterId, long deadlineNanos) ->
+                backups.beginInstant(clusterId, deadlineNanos);
+            case BackupOperation.KeepInstant keep -> backups.keepInstant(keep);
             case BackupOperation.ReadSnapshot read -> snapshot(read);
             case BackupOperation.RecordBackup(String clusterId, long startedMillis, long deadlineNanos) ->
                 backups.record(clusterId, startedMillis, deadlineNanos);
@@ -42,12 +47,13 @@ public final class BackupOperations {
             return Result.refused(FailureMessages.overloaded("The backup", "too many snapshots"));
         }
         AtomicBoolean isWanted = new AtomicBoolean(true);
-        CompletionStage<Result<BackupOperation.Snapshot>> result = backups.snapshot(
-                        read.clusterId(),
-                        read.partition(),
-                        read.attempt(),
-                        rows -> (isWanted.get() ? read.taker().apply(rows) : CompletableFuture.completedFuture(false))
-                                .thenAccept(BackupOperations::requireOpen))
+        Function<List<KeyedRow>, CompletionStage<?>> taker =
+                rows -> (isWanted.get() ? read.taker().apply(rows) : CompletableFuture.completedFuture(false))
+                        .thenAccept(BackupOperations::requireOpen);
+        BackupOperation.Pinned pinned = read.pinned();
+        CompletionStage<Result<BackupOperation.Snapshot>> result = (pinned == null
+                        ? backups.snapshot(read.clusterId(), read.partition(), read.attempt(), taker)
+                        : backups.snapshot(read.clusterId(), read.partition(), pinned, taker))
                 .whenComplete((end, error) -> snapshots.release())
                 .thenApply(Function.identity());
         var _ = result.whenComplete((end, cancelled) -> isWanted.set(false));

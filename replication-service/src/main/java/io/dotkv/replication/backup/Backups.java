@@ -1,10 +1,13 @@
 package io.dotkv.replication.backup;
 
+import com.google.common.collect.Comparators;
 import io.dotkv.cluster.api.Agreement;
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.replication.api.BackupOperation;
+import io.dotkv.replication.api.BackupOperation.InstantState;
 import io.dotkv.replication.api.BackupOperation.Restored;
 import io.dotkv.replication.api.BackupOperation.Source;
 import io.dotkv.replication.api.Consistency;
@@ -15,18 +18,24 @@ import io.dotkv.replication.api.Result;
 import io.dotkv.replication.coordinate.JoinedRow;
 import io.dotkv.replication.coordinate.PendingRead;
 import io.dotkv.replication.coordinate.RequestPorts;
+import io.dotkv.replication.epoch.Homes;
 import io.dotkv.replication.route.FailureMessages;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.replication.strict.Locks;
 import io.dotkv.replication.strict.StrictKeys;
+import io.dotkv.storage.api.HomeCall;
+import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.RowPage.KeyedRow;
 import io.dotkv.storage.api.strict.Group;
 import io.dotkv.storage.api.strict.Proposal;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /** A node's part in backups and restores. It is stateless: restores keep their progress in strict keys. Any thread. */
 public final class Backups {
@@ -40,13 +49,16 @@ public final class Backups {
 
     private final RequestPorts port;
     private final StrictKeys keys;
-
+    private final Homes homes;
+    private final LongSupplier ids;
     private final GroupRestorer groups;
 
-    public Backups(RequestPorts port, StrictKeys keys) {
+    /** @param ids gives random numbers */
+    public Backups(RequestPorts port, StrictKeys keys, Homes homes, LongSupplier ids) {
         this.port = port;
         this.keys = keys;
-
+        this.homes = homes;
+        this.ids = ids;
         this.groups = new GroupRestorer(keys, port.clock());
     }
 
@@ -96,6 +108,44 @@ public final class Backups {
         }
     }
 
+    public CompletionStage<Result<BackupOperation.PinnedInstant>> beginInstant(String clusterId, long deadlineNanos) {
+        return Result.then(topologyOf(clusterId), _ -> new InstantSearch(port, homes, ids, deadlineNanos).start());
+    }
+
+    public CompletionStage<Result<BackupOperation.InstantState>> keepInstant(BackupOperation.KeepInstant keep) {
+        Topology topology = port.topology().get();
+        if (topology == null) {
+            return Result.refused(FailureMessages.noCluster("The call"));
+        }
+        HomeCall.Pin call = new HomeCall.Pin(
+                topology.placement(),
+                keep.id(),
+                keep.releases() ? HomeCall.Pin.Step.RELEASE : HomeCall.Pin.Step.KEEP,
+                new TreeMap<>(),
+                List.of(),
+                keep.deadlineNanos());
+        long nowNanos = port.clock().monotonicNanos();
+        CompletionStage<InstantState> worst = CompletableFuture.completedFuture(InstantState.KEPT);
+        for (NodeId home : keep.homes()) {
+            CompletableFuture<InstantState> state = new CompletableFuture<>();
+            // The caller should hear of a silent home before its own deadline.
+            port.timers().run(() -> state.complete(InstantState.UNKNOWN), (keep.deadlineNanos() - nowNanos) / 2);
+            topology.find(home)
+                    .ifPresentOrElse(
+                            replica -> replica.callHome(call, outcome -> state.complete(stateOf(outcome))),
+                            () -> state.complete(InstantState.LOST));
+            worst = worst.thenCombine(state, Comparators::max);
+        }
+        return worst.thenApply(Result.Done::new);
+    }
+
+    private static InstantState stateOf(Outcome<HomeCall.PinAnswer> outcome) {
+        if (outcome instanceof Outcome.Done<HomeCall.PinAnswer>(HomeCall.PinAnswer answer)) {
+            return answer.serial() == 0 ? InstantState.LOST : InstantState.KEPT;
+        }
+        return InstantState.UNKNOWN;
+    }
+
     /**
      * Passes all rows of a partition to {@code taker}, whose stage completes when it is ready for more. The rows are
      * valid only if the result is {@link Result.Done}.
@@ -105,11 +155,28 @@ public final class Backups {
     public CompletionStage<Result<BackupOperation.Snapshot>> snapshot(
             String clusterId, int partition, int attempt, Function<List<KeyedRow>, CompletionStage<?>> taker) {
         return Result.then(
+                topologyWith(clusterId, partition),
+                topology -> SnapshotReader.read(port, topology, new PartitionId(partition), attempt, taker));
+    }
+
+    /** The same for the rows that a home has kept of an instant. */
+    public CompletionStage<Result<BackupOperation.Snapshot>> snapshot(
+            String clusterId,
+            int partition,
+            BackupOperation.Pinned pinned,
+            Function<List<KeyedRow>, CompletionStage<?>> taker) {
+        return Result.then(
+                topologyWith(clusterId, partition),
+                topology -> SnapshotReader.read(port, topology, new PartitionId(partition), pinned, taker));
+    }
+
+    private CompletionStage<Result<Topology>> topologyWith(String clusterId, int partition) {
+        return Result.then(
                 topologyOf(clusterId),
                 topology -> partition < 0 || partition >= topology.layout().partitions()
                         ? Result.refused(new Failure(
                                 Failure.Reason.INVALID_REQUEST, "The cluster has no partition " + partition + "."))
-                        : SnapshotReader.read(port, topology, new PartitionId(partition), attempt, taker));
+                        : Result.done(topology));
     }
 
     /** Records the start time of a complete backup of this cluster. Returns whether that backup is the newest. */

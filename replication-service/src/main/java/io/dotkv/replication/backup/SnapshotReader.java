@@ -1,7 +1,5 @@
 package io.dotkv.replication.backup;
 
-import com.google.common.collect.Multiset;
-import com.google.common.collect.TreeMultiset;
 import io.dotkv.kernel.Delta;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
@@ -13,6 +11,7 @@ import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.kernel.types.Cancels;
+import io.dotkv.replication.api.BackupOperation;
 import io.dotkv.replication.api.BackupOperation.Snapshot;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
@@ -21,7 +20,6 @@ import io.dotkv.replication.coordinate.RequestPorts;
 import io.dotkv.replication.route.ReplicaClient;
 import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.Outcome;
-import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.RowPage.KeyedRow;
@@ -37,16 +35,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads one partition from the snapshot of a replica that has every acknowledged write.
  *
- * <p>The reader asks all reachable replicas for their clocks, and needs a majority of voters. A voter that knows a
- * newer layout than the reader does not count. The union of the voters' clocks contains each write that was
- * acknowledged at {@code QUORUM}. The reader then waits until one replica has the union, and pulls all rows from that
- * replica. The clock of the snapshot is checked again, because the replica can lose data in between.
+ * <p>If the backup has an instant, that replica is the home which keeps it. Otherwise the reader asks all reachable
+ * replicas for their clocks, and needs a majority of {@link Voters}. The union of the voters' clocks contains each
+ * write that was acknowledged at {@code QUORUM}. The reader then waits until one replica has the union, and pulls all
+ * rows from that replica. The clock of the snapshot is checked again, because the replica can lose data in between.
  *
  * <p>With regions the reader needs a majority in each region. If it does not get these majorities, it reads only its
  * own region, and the snapshot says so.
@@ -67,8 +64,6 @@ public final class SnapshotReader {
     private volatile @Nullable PullMessage last;
     private volatile boolean hasLargeCollections;
     private final AtomicInteger format = new AtomicInteger(BackupFormat.COLLECTIONS);
-
-    private record Voter(ReplicaClient replica, DotSet clock) {}
 
     private record Choice(int attempt, Consistency level) {}
 
@@ -108,14 +103,17 @@ public final class SnapshotReader {
                                 .start());
     }
 
-    private boolean areEnough(List<Voter> voters) {
-        Multiset<String> byRegion = TreeMultiset.create();
-        replicas.forEach(replica -> byRegion.add(replica.region()));
-        return byRegion.entrySet().stream()
-                .allMatch(region -> voters.stream()
-                                .filter(voter -> voter.replica.region().equals(region.getElement()))
-                                .count()
-                        >= Consistency.QUORUM.required(region.getCount()));
+    /** Reads the rows that a home has kept of an instant. */
+    static CompletionStage<Result<Snapshot>> read(
+            RequestPorts port,
+            Topology topology,
+            PartitionId partition,
+            BackupOperation.Pinned pinned,
+            Function<List<KeyedRow>, CompletionStage<?>> taker) {
+        SnapshotReader reader = new SnapshotReader(port, topology, partition, new Choice(0, Consistency.QUORUM), taker);
+        return topology.find(pinned.home())
+                .map(home -> reader.pull(home, DotSet.EMPTY, pinned.id()))
+                .orElseGet(() -> reader.unavailable("its home at the instant of the backup is no member any more"));
     }
 
     private boolean isLocal() {
@@ -123,39 +121,25 @@ public final class SnapshotReader {
     }
 
     private CompletionStage<Result<Snapshot>> start() {
-        return voters().thenCompose(voters -> !areEnough(voters)
-                ? unavailable("only " + voters.size() + " of its " + replicas.size() + " replicas answer and vote")
-                : choose(voters, voters.stream().map(Voter::clock).reduce(DotSet.EMPTY, DotSet::union), POLLS));
+        return voters().thenCompose(voters ->
+                voters.areEnough() ? choose(voters.all(), voters.union(), POLLS) : unavailable(voters.whyTooFew()));
     }
 
-    private CompletionStage<List<Voter>> voters() {
-        CompletionStage<Stream<Voter>> all = CompletableFuture.completedFuture(Stream.empty());
-        for (ReplicaClient replica : replicas) {
-            if (replica.isReachable()) {
-                all = all.thenCombine(vote(replica), Stream::concat);
-            }
-        }
-        return all.thenApply(Stream::toList);
+    private CompletionStage<Voters> voters() {
+        return ReplicaClocks.ask(replicas, Set.of(partition))
+                .thenApply(clocks -> Voters.among(
+                        replicas, replica -> clocks.of(replica, partition), isLocal(), topology.placement()));
     }
 
-    private CompletionStage<Stream<Voter>> vote(ReplicaClient replica) {
-        return replica.storage()
-                .call(new Requests.Clocks(Set.of(partition)))
-                .thenApply(outcome -> outcome instanceof Outcome.Done<List<PartitionClock>>(List<PartitionClock> clocks)
-                        ? clocks.stream()
-                                .filter(clock -> (isLocal() ? clock.votesLocally() : clock.voting())
-                                        && clock.placement() <= topology.placement())
-                                .map(clock -> new Voter(replica, clock.clock()))
-                        : Stream.empty());
-    }
-
-    private CompletionStage<Result<Snapshot>> choose(List<Voter> voters, DotSet required, int polls) {
+    private CompletionStage<Result<Snapshot>> choose(List<Voters.Voter> voters, DotSet required, int polls) {
         // Wait for a near voter. A far voter often has the newest writes sooner, but all its rows would have to cross
         // the link between the regions.
-        boolean waitsForNear = polls > 0 && voters.stream().anyMatch(voter -> !voter.replica.isFar());
-        for (Voter voter : voters) {
-            if (voter.clock.containsAll(required) && !(waitsForNear && voter.replica.isFar())) {
-                return pull(voter.replica, required);
+        boolean waitsForNear =
+                polls > 0 && voters.stream().anyMatch(voter -> !voter.replica().isFar());
+        for (Voters.Voter voter : voters) {
+            if (voter.clock().containsAll(required)
+                    && !(waitsForNear && voter.replica().isFar())) {
+                return pull(voter.replica(), required, 0);
             }
         }
         if (polls == 0) {
@@ -163,12 +147,12 @@ public final class SnapshotReader {
         }
         CompletableFuture<Boolean> pause = new CompletableFuture<>();
         port.timers().run(() -> pause.complete(true), POLL_NANOS);
-        return pause.thenCompose(over -> voters()).thenCompose(again -> choose(again, required, polls - 1));
+        return pause.thenCompose(over -> voters()).thenCompose(again -> choose(again.all(), required, polls - 1));
     }
 
-    private CompletionStage<Result<Snapshot>> pull(ReplicaClient replica, DotSet required) {
+    private CompletionStage<Result<Snapshot>> pull(ReplicaClient replica, DotSet required, long pin) {
         return replica.storage()
-                .pull(Requests.Pull.ofBackup(topology.placement(), partition), this::take)
+                .pull(Requests.Pull.ofBackup(topology.placement(), partition, pin), this::take)
                 .thenCompose(outcome -> {
                     if (!(outcome instanceof Outcome.Done<Integer>)) {
                         return unavailable(replica.node() + ": " + outcome.trouble());
@@ -178,7 +162,7 @@ public final class SnapshotReader {
                     }
                     return last instanceof PullMessage.End end
                                     && end.full()
-                                    && (isLocal() ? end.votesLocally() : end.voting())
+                                    && (isLocal() || pin != 0 ? end.votesLocally() : end.voting())
                                     && end.clock().containsAll(required)
                             ? Result.done(new Snapshot(
                                     replica.node(),

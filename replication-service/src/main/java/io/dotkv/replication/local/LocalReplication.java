@@ -260,7 +260,7 @@ public final class LocalReplication implements Replication, AutoCloseable {
     }
 
     public Backups backups() {
-        return new Backups(requests, strict);
+        return new Backups(requests, strict, homes, () -> ports.random().nextLong());
     }
 
     public Evictions evictions() {

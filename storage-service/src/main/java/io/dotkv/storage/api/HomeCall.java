@@ -2,6 +2,8 @@ package io.dotkv.storage.api;
 
 import io.dotkv.kernel.PartitionId;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A call about a home. Such a call runs no command: it ends an atomic program, or helps to choose or move the home.
@@ -91,6 +93,48 @@ public sealed interface HomeCall<R> extends StorageCall.Timed<R> {
 
     /** Tells a storage that its process is about to stop. The answer is the partitions whose home it still is. */
     record PrepareStop(long placement, long deadlineNanos) implements HomeCall<List<PartitionId>> {}
+
+    /**
+     * A step towards the rows of all homes at one instant. A <i>pin</i> is a snapshot of the engine that a storage has
+     * taken while no command was under way. It ends by itself unless it is kept.
+     *
+     * @param id names the attempt; not 0
+     * @param epochs the partitions whose home the storage has to be, each with its epoch or none. Empty in a step that
+     *     only keeps a pin for longer
+     * @param passing the programs that hold latches at any home, and may therefore go on during the pause
+     */
+    record Pin(
+            long placement,
+            long id,
+            Step step,
+            SortedMap<PartitionId, HomeEpoch> epochs,
+            List<Long> passing,
+            long deadlineNanos)
+            implements HomeCall<PinAnswer> {
+
+        /** A storage does not pause while a program has held a latch for longer. */
+        public static final long PROGRAM_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+        public static final int MAX_PASSING = 4_096;
+
+        public enum Step {
+            /** Refuses writes and new programs for a moment, and takes a pin unless nothing has run since the last. */
+            PAUSE,
+            /** Ends the pause, and keeps the pin for a minute. */
+            KEEP,
+            /** Ends the pause and the pin. */
+            RELEASE
+        }
+    }
+
+    /**
+     * @param serial tells the pins of an attempt apart; 0 if there is none
+     * @param holders to a pause, the programs that hold latches here
+     * @param clocks to the step that keeps the pin, its clocks of the named partitions
+     */
+    record PinAnswer(long serial, List<Long> holders, List<PartitionClock> clocks) {
+        public static final PinAnswer NONE = new PinAnswer(0, List.of(), List.of());
+    }
 
     /** Asks what a storage has of a database, once all its replicas have stored the placements of this layout. */
     record FindRemains(long placement, int database, long deadlineNanos) implements HomeCall<Remains> {}

@@ -212,10 +212,16 @@ public final class Requests {
      * @param wallMillis the wall time of the asking node, or 0. Peers need this time because they remove a value only
      *     when the value has expired for a majority
      * @param far present if the asking node is in another region
+     * @param pin for a backup, the id of the {@link HomeCall.Pin} to read from; 0 for the present rows
      */
-    public record Pull(long placement, int node, List<PartitionClock> clocks, long wallMillis, Optional<FarPull> far) {
+    public record Pull(
+            long placement, int node, List<PartitionClock> clocks, long wallMillis, Optional<FarPull> far, long pin) {
         /** No node has this number, so the pull is not recorded as the progress of a peer. */
         private static final int BACKUP = Integer.MAX_VALUE;
+
+        public Pull(long placement, int node, List<PartitionClock> clocks, long wallMillis, Optional<FarPull> far) {
+            this(placement, node, clocks, wallMillis, far, 0);
+        }
 
         /** A pull within a region. */
         public Pull(long placement, int node, List<PartitionClock> clocks, long wallMillis) {
@@ -227,11 +233,14 @@ public final class Requests {
         }
 
         /** Asks for all rows of a partition from one snapshot. The pull changes nothing at the replica. */
-        public static Pull ofBackup(long placement, PartitionId partition) {
+        public static Pull ofBackup(long placement, PartitionId partition, long pin) {
             return new Pull(
                     placement,
                     BACKUP,
-                    List.of(new PartitionClock(partition, DotSet.EMPTY, "backup", false, List.of())));
+                    List.of(new PartitionClock(partition, DotSet.EMPTY, "backup", false, List.of())),
+                    0,
+                    Optional.empty(),
+                    pin);
         }
 
         public boolean isOfBackup() {

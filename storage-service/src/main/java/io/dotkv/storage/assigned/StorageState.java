@@ -266,6 +266,11 @@ public final class StorageState {
                 .because(Refusal.Cause.HOME_NOT_READY);
     }
 
+    public Refusal pauses() {
+        return refuseHere(Refusal.Reason.STALE_PLACEMENT, "commands pause for the instant of a backup")
+                .because(Refusal.Cause.HOME_NOT_READY);
+    }
+
     public Refusal recovers() {
         return refuseHere(Refusal.Reason.STALE_PLACEMENT, "the replicas have yet to decide on earlier commands")
                 .because(Refusal.Cause.HOME_NOT_READY);

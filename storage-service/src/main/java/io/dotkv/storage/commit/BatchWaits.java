@@ -93,6 +93,13 @@ public final class BatchWaits {
         return hidden.isEmpty() ? null : await(Lists.transform(hidden, each -> each.visible), BRIEF_NANOS);
     }
 
+    /** Whether the rows of these partitions may lack a write of a batch whose reply was given. */
+    public boolean hideAnyOf(Set<PartitionId> partitions) {
+        return !held.which(each -> each.isHidden()
+                        && !Collections.disjoint(partitions, each.batch.header().partitions()))
+                .isEmpty();
+    }
+
     private List<HeldBatch> hiding(ReadRows rows) {
         return held.which(each -> each.isHidden()
                 && ports.states().get() != null

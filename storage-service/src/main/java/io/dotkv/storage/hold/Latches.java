@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -136,6 +137,11 @@ public final class Latches {
         synchronized (this) {
             return held.sequencedValues().stream().anyMatch(latch -> latch.holder == holder);
         }
+    }
+
+    /** Tells the holder of each latch, and for how many nanoseconds it has had it. */
+    public synchronized void forEachHolder(long nowNanos, BiConsumer<Long, Long> action) {
+        held.sequencedValues().forEach(latch -> action.accept(latch.holder, nowNanos - latch.takenNanos));
     }
 
     public boolean isAnyHeld() {

@@ -100,6 +100,7 @@ public final class LocalStorage implements Storage {
     private final RowReaders rowReaders;
     private final RowReads rowReads;
     private final SnapshotReads snapshotReads;
+    private final Pins pins;
     private final PeriodicWork periodic;
     private final SkewEstimate skew = new SkewEstimate();
     private final CopyGate copies;
@@ -192,6 +193,7 @@ public final class LocalStorage implements Storage {
         this.caches =
                 new Caches(engine, environment.clock(), settings.replicas().summaryBytes());
         this.commands = new CommandCalls(ofBatches, batches.home(), room::isLeft, caches);
+        this.pins = new Pins(engine, programs, waits, commands.pauses(), environment);
         programs.start();
         if (!held.start()) {
             opener.distrustDisk();
@@ -252,6 +254,7 @@ public final class LocalStorage implements Storage {
                         row -> it.databases().contains(RuleState.databaseOf(row)),
                         it.deadlineNanos(),
                         () -> byReader(state -> new FewKeysSearch(engine, state, environment.clock()).find(it))));
+            case HomeCall.Pin it -> it.answeredBy(unlessClosed(state -> pins.call(state, it)));
             case HomeCall<R> it -> {
                 // The self-check of a peer is no request.
                 if (!(it instanceof HomeCall.CheckLatches check
@@ -460,6 +463,9 @@ public final class LocalStorage implements Storage {
     @Override
     public CompletionStage<Outcome<Integer>> pull(
             Requests.Pull request, Function<PullMessage, CompletionStage<?>> taker) {
+        if (request.pin() != 0) {
+            return answer(state -> snapshotReads.pull(state, request, pins, copies.sending(request, taker)));
+        }
         return answer(state -> waits.donate(state, request)
                 .thenCompose(donation -> snapshotReads.pull(
                         state,
@@ -602,6 +608,7 @@ public final class LocalStorage implements Storage {
         if (readers.stop()) {
             snapshotReads.stop();
         }
+        pins.close();
         environment.workers().close();
         try {
             if (engineHealth.sync() && written) {

@@ -271,8 +271,31 @@ final class SnapshotReads {
                             clocks.keySet().removeIf(replica -> held.contains(replica.partition()));
                             held.forEach(partition -> unavailable.add(
                                     new PullMessage.Unavailable(partition, state.awaitsProgram(partition))));
-                            return send(unavailable, answers(state, frozen, clocks, request), taker);
+                            return send(
+                                    unavailable, answers(state, frozen, clocks, request, clock.wallMillis()), taker);
                         })));
+    }
+
+    /** Answers the pull of a backup from a pin, also if the partition has moved since. */
+    CompletionStage<Outcome<Integer>> pull(
+            StorageState state, Requests.Pull request, Pins pins, Function<PullMessage, CompletionStage<?>> taker) {
+        Pins.Pin pin = request.isOfBackup() ? pins.open(request.pin()) : null;
+        if (pin == null) {
+            return refused(state.refuseHere(Refusal.Reason.EXPIRED, "the rows of the backup's instant are gone"));
+        }
+        Map<Replica, PartitionClock> clocks = new LinkedHashMap<>();
+        for (PartitionClock theirs : request.clocks()) {
+            pin.rows.readings().keySet().stream()
+                    .filter(replica -> replica.partition().equals(theirs.partition()))
+                    .forEach(replica -> clocks.put(replica, theirs));
+        }
+        return limited(
+                        state,
+                        pulls,
+                        "too many replicas pull from this node at once",
+                        () -> send(
+                                List.of(), answers(state, List.of(pin.rows), clocks, request, pin.wallMillis), taker))
+                .whenComplete((_, _) -> pin.close());
     }
 
     private CompletionStage<Outcome<Integer>> send(
@@ -306,7 +329,8 @@ final class SnapshotReads {
             StorageState state,
             List<ShardSnapshot> frozen,
             Map<Replica, PartitionClock> clocks,
-            Requests.Pull request) {
+            Requests.Pull request,
+            long wallMillis) {
         List<Supplier<PullAnswer>> answers = new ArrayList<>();
         for (ShardSnapshot each : frozen) {
             each.readings().forEach((replica, reading) -> {
@@ -321,7 +345,7 @@ final class SnapshotReads {
                         answer = request.isBrief(theirs.partition()) ? answer.neverFull() : answer;
                         return request.isOfBackup()
                                 ? answer.asSnapshot(
-                                        clock.wallMillis(),
+                                        wallMillis,
                                         replica.settings().keyLimits().valueBytes())
                                 : answer;
                     });

@@ -187,6 +187,11 @@ public final class StagedPrograms implements Holders.Programs {
         return isClosed;
     }
 
+    /** Whether the engine has no write of a program or batch that is undecided, or held back. */
+    public synchronized boolean areNone() {
+        return all.isEmpty();
+    }
+
     synchronized List<StagedProgram> listed() {
         return List.copyOf(all);
     }

@@ -29,6 +29,7 @@ import io.dotkv.storage.api.HomeEpoch;
 import io.dotkv.storage.api.HomePromise;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PackedWrites;
+import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.ProgramId;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Remains;
@@ -97,6 +98,21 @@ class CallsOnTheWireTest {
         cross(find, new FewKeys(new TreeMap<>(Map.of(0, List.of(PROGRAM.key()), FewKeys.STRICT, List.of()))));
         for (Remains remains : Remains.values()) {
             cross(new HomeCall.FindRemains(1, 15, deadline), remains);
+        }
+        for (HomeCall.Pin.Step step : HomeCall.Pin.Step.values()) {
+            PartitionId partition = new PartitionId(7);
+            cross(
+                    new HomeCall.Pin(
+                            1,
+                            -5,
+                            step,
+                            new TreeMap<>(Map.of(partition, new HomeEpoch(2, 3), new PartitionId(8), HomeEpoch.NONE)),
+                            List.of(-1L, 9L),
+                            deadline),
+                    new HomeCall.PinAnswer(
+                            -3,
+                            List.of(9L),
+                            List.of(new PartitionClock(partition, DotSet.EMPTY, "pin", true, List.of()))));
         }
         cross(new HomeCall.Decide(1, PROGRAM, deadline), true);
         cross(new HomeCall.Decide(1, PROGRAM, deadline), false);

@@ -9,8 +9,10 @@ import io.dotkv.launcher.node.SharedNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -44,6 +46,32 @@ class BackupAdminTest {
             assertThat(changes.parentId()).contains(full.id());
             assertThat(result.written()).isEqualTo(2);
             assertThat(db.keys().scanKeys(Scan.prefix("copy/"))).containsExactly("copy/added", "copy/kept");
+        }
+    }
+
+    @Test
+    void aResumedBackupCopiesThePartitionsAgainThatHaveChangedSince(@TempDir Path folder) throws IOException {
+        String prefix = UUID.randomUUID() + "/";
+        List<String> keys = IntStream.range(0, 50).mapToObj(key -> prefix + key).toList();
+        try (DotKv db = DotKv.connect(SharedNode.endpoint().toString()).withTimeout(Duration.ofMinutes(1))) {
+            BackupAdmin backups = db.admin().backups();
+            BackupListener stopping = new BackupListener() {
+                @Override
+                public void partitions(int done, int total) {
+                    if (done == total) {
+                        throw new CancellationException();
+                    }
+                }
+            };
+            assertThatThrownBy(() -> backups.withListener(stopping).create(folder))
+                    .isInstanceOf(CancellationException.class);
+            keys.forEach(key -> db.keys().put(key, "late"));
+
+            backups.create(folder, BackupOptions.DEFAULT.resuming());
+
+            RestoreOptions copy = RestoreOptions.DEFAULT.withPrefix(prefix).into(prefix + "copy/");
+            assertThat(backups.restore(BackupStore.open(folder).chain(0), copy).written())
+                    .isEqualTo(keys.size());
         }
     }
 

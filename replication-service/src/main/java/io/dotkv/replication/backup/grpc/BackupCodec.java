@@ -5,10 +5,13 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionRule;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.proto.backup.v1.BackupRow;
+import io.dotkv.proto.backup.v1.BeginInstantResponse;
 import io.dotkv.proto.backup.v1.DescribeSourceResponse;
+import io.dotkv.proto.backup.v1.KeepInstantRequest;
 import io.dotkv.proto.backup.v1.ReadSnapshotResponse;
 import io.dotkv.proto.backup.v1.RestoreMode;
 import io.dotkv.proto.backup.v1.RestoreRowsResponse;
@@ -32,6 +35,7 @@ import java.util.List;
 /** Converts the messages of backups and restores. Invalid ones are refused with an explanation. */
 final class BackupCodec {
     private static final int MAX_ROWS = 256;
+    private static final int MAX_HOMES = 65_536;
     private static final int MAX_TEXT_BYTES = 1024;
 
     private BackupCodec() {}
@@ -79,18 +83,43 @@ final class BackupCodec {
                     "The backup is incomplete: the cluster has data, such as streams or further databases, that needs backup format "
                             + format + ". Create the backup with the version of DotKV that the nodes run."));
         }
+        return ReadSnapshotResponse.newBuilder()
+                .setEnd(encode(end).setFormat(format))
+                .build();
+    }
+
+    private static SnapshotEnd.Builder encode(BackupOperation.Snapshot end) {
         SnapshotEnd.Builder message = end.region().isEmpty()
                 ? SnapshotEnd.newBuilder()
                 : SnapshotEnd.newBuilder().setRegion(end.region());
-        return ReadSnapshotResponse.newBuilder()
-                .setEnd(message.setNode(end.node().name())
-                        .setTime(Timestamp.newBuilder()
-                                .setSeconds(Math.floorDiv(end.wallMillis(), 1000))
-                                .setNanos(Math.floorMod(end.wallMillis(), 1000) * 1_000_000))
-                        .setClock(AlgebraCodec.encode(end.clock()))
-                        .setFormat(format)
-                        .setHasLargeCollections(end.hasLargeCollections()))
-                .build();
+        return message.setNode(end.node().name())
+                .setTime(timeOf(end.wallMillis()))
+                .setClock(AlgebraCodec.encode(end.clock()))
+                .setHasLargeCollections(end.hasLargeCollections());
+    }
+
+    private static Timestamp.Builder timeOf(long wallMillis) {
+        return Timestamp.newBuilder()
+                .setSeconds(Math.floorDiv(wallMillis, 1000))
+                .setNanos(Math.floorMod(wallMillis, 1000) * 1_000_000);
+    }
+
+    static BeginInstantResponse encode(BackupOperation.PinnedInstant instant) {
+        BeginInstantResponse.Builder message =
+                BeginInstantResponse.newBuilder().setInstant(instant.id()).setWhyNone(instant.whyNone());
+        instant.partitions().forEach(partition -> message.addPartitions(encode(partition)));
+        return (instant.id() == 0 ? message : message.setTime(timeOf(instant.wallMillis()))).build();
+    }
+
+    static BackupOperation.KeepInstant decode(KeepInstantRequest request, long deadlineNanos) {
+        if (request.getInstant() == 0 || request.getNodesCount() > MAX_HOMES) {
+            throw new IllegalArgumentException("it names an instant, and at most " + MAX_HOMES + " nodes");
+        }
+        return new BackupOperation.KeepInstant(
+                request.getInstant(),
+                request.getNodesList().stream().distinct().map(NodeId::new).toList(),
+                request.getRelease(),
+                deadlineNanos);
     }
 
     static RestoreRowsResponse encode(BackupOperation.Restored restored) {

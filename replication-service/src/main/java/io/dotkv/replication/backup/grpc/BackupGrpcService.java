@@ -1,12 +1,17 @@
 package io.dotkv.replication.backup.grpc;
 
 import io.dotkv.kernel.DotSet;
+import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.encoding.MalformedException;
 import io.dotkv.proto.backup.v1.BackupServiceGrpc;
+import io.dotkv.proto.backup.v1.BeginInstantRequest;
+import io.dotkv.proto.backup.v1.BeginInstantResponse;
 import io.dotkv.proto.backup.v1.BeginRestoreRequest;
 import io.dotkv.proto.backup.v1.BeginRestoreResponse;
 import io.dotkv.proto.backup.v1.DescribeSourceRequest;
 import io.dotkv.proto.backup.v1.DescribeSourceResponse;
+import io.dotkv.proto.backup.v1.KeepInstantRequest;
+import io.dotkv.proto.backup.v1.KeepInstantResponse;
 import io.dotkv.proto.backup.v1.ReadSnapshotRequest;
 import io.dotkv.proto.backup.v1.ReadSnapshotResponse;
 import io.dotkv.proto.backup.v1.RecordBackupRequest;
@@ -37,6 +42,8 @@ public record BackupGrpcService(Rpcs rpcs) implements BindableService {
     public ServerServiceDefinition bindService() {
         return ServerServiceDefinition.builder(BackupServiceGrpc.getServiceDescriptor())
                 .addMethod(BackupServiceGrpc.getDescribeSourceMethod(), rpcs.unary(this::describeSource))
+                .addMethod(BackupServiceGrpc.getBeginInstantMethod(), rpcs.unary(this::beginInstant))
+                .addMethod(BackupServiceGrpc.getKeepInstantMethod(), rpcs.unary(this::keepInstant))
                 .addMethod(BackupServiceGrpc.getReadSnapshotMethod(), rpcs.streaming(this::readSnapshot))
                 .addMethod(BackupServiceGrpc.getRecordBackupMethod(), rpcs.unary(this::recordBackup))
                 .addMethod(BackupServiceGrpc.getBeginRestoreMethod(), rpcs.unary(this::beginRestore))
@@ -48,6 +55,26 @@ public record BackupGrpcService(Rpcs rpcs) implements BindableService {
         return Decoded.read(new BackupOperation.DescribeSource(deadlineNanos), BackupCodec::encode);
     }
 
+    private Decoded<?, BeginInstantResponse> beginInstant(BeginInstantRequest request, long deadlineNanos) {
+        return Decoded.read(
+                new BackupOperation.BeginInstant(request.getClusterId(), deadlineNanos), BackupCodec::encode);
+    }
+
+    private Decoded<?, KeepInstantResponse> keepInstant(KeepInstantRequest request, long deadlineNanos) {
+        Operation<BackupOperation.InstantState> keep;
+        try {
+            keep = BackupCodec.decode(request, deadlineNanos);
+        } catch (IllegalArgumentException e) {
+            keep = BackupCodec.invalid(e, Access.Role.OPERATE);
+        }
+        return Decoded.read(
+                keep,
+                state -> KeepInstantResponse.newBuilder()
+                        .setKept(state == BackupOperation.InstantState.KEPT)
+                        .setLost(state == BackupOperation.InstantState.LOST)
+                        .build());
+    }
+
     private Decoded<?, ReadSnapshotResponse> readSnapshot(
             ReadSnapshotRequest request, AnswerStream<ReadSnapshotResponse> out) {
         Operation<BackupOperation.Snapshot> read;
@@ -57,8 +84,11 @@ public record BackupGrpcService(Rpcs rpcs) implements BindableService {
                     request.getClusterId(),
                     request.getPartition(),
                     request.getAttempt(),
+                    request.getInstant() == 0
+                            ? null
+                            : new BackupOperation.Pinned(request.getInstant(), new NodeId(request.getNode())),
                     rows -> send(out, BackupCodec.encode(rows, since)));
-        } catch (MalformedException e) {
+        } catch (MalformedException | IllegalArgumentException e) {
             read = BackupCodec.invalid(e, Access.Role.OPERATE);
         }
         return Decoded.read(read, end -> BackupCodec.encode(end, request.getMaxFormat()));

@@ -57,9 +57,19 @@ public final class CommandCalls {
     public CommandCalls(BatchPorts ports, HomeBatches batches, BooleanSupplier hasRoom, Caches caches) {
         this.clock = ports.clock();
         this.shared = new CommandTask.Shared(
-                ports.quarantine(), new RecentExecutions(), caches, new HomeDrain(clock), ports.programs(), batches);
+                ports.quarantine(),
+                new RecentExecutions(),
+                caches,
+                new HomeDrain(clock),
+                new CommandPauses(clock),
+                ports.programs(),
+                batches);
         this.hasRoom = hasRoom;
         this.epochs = new EpochCalls(clock, ports.programs(), batches);
+    }
+
+    public CommandPauses pauses() {
+        return shared.pauses();
     }
 
     /** The storage has got a new assignment. */
@@ -82,7 +92,7 @@ public final class CommandCalls {
                 shared.batches().polled(state, it);
                 yield it.answeredBy(epochs.poll(state, it).thenApply(Outcome::done));
             }
-            case HomeCall.FindRemains _, HomeCall.FindFewKeys _ ->
+            case HomeCall.FindRemains _, HomeCall.FindFewKeys _, HomeCall.Pin _ ->
                 throw new IllegalArgumentException("a reader has to answer " + call);
             case HomeCall.PrepareStop it -> it.answeredBy(done(epochs.prepareStop(state)));
             case HomeCall.ListUnreplicated it -> it.answeredBy(done(programs.unreplicated()));
@@ -103,7 +113,9 @@ public final class CommandCalls {
     public CompletionStage<Outcome<List<Execution>>> call(
             StorageState state, Requests.Execute request, CommandReaders readers) {
         shared.programs().called(request);
-        if (shared.drain().refuses(state, request) || writes(request)) {
+        if (shared.pauses().refuses(state, request)) {
+            return CompletableFuture.completedFuture(Outcome.refused(state.pauses()));
+        } else if (shared.drain().refuses(state, request) || writes(request)) {
             return answerOrQueue(state, request, List.of(), readers);
         }
         List<Execution> done = new ArrayList<>();

@@ -73,6 +73,7 @@ final class CommandTask implements Task {
             RecentExecutions recent,
             Caches caches,
             HomeDrain drain,
+            CommandPauses pauses,
             StagedPrograms programs,
             HomeBatches batches) {}
 
@@ -196,6 +197,10 @@ final class CommandTask implements Task {
         CallTicket ticket = request.ticket();
         if (shared.drain.refuses(state, request) || (ticket != null && shared.batches.isSpent(ticket))) {
             answer.complete(Outcome.refused(state.homeMoves()));
+            return null;
+        }
+        if (shared.pauses.refuses(state, request)) {
+            answer.complete(Outcome.refused(state.pauses()));
             return null;
         }
         TentativeBatch batch = request.mode().isBatched() ? shared.batches.batchFor(first) : null;

@@ -78,7 +78,7 @@ final class HomeDrain {
         return clock.monotonicNanos() - drain.untilNanos < 0;
     }
 
-    private static boolean hasLatch(StorageState state, long holder) {
+    static boolean hasLatch(StorageState state, long holder) {
         return holder != 0
                 && state.held().stream()
                         .anyMatch(replica -> replica.holds().latches().isAnyHeldBy(holder));

@@ -37,6 +37,7 @@ public final class HomeCallCodec {
                     HomeCall.ListUnreplicated _,
                     HomeCall.FindRemains _,
                     HomeCall.FindFewKeys _,
+                    HomeCall.Pin _,
                     HomeCall.Drain _ -> NO_KEY;
         };
     }
@@ -63,6 +64,7 @@ public final class HomeCallCodec {
             case HomeCall.FindRemains it ->
                 request.setFindRemains(FindRemains.newBuilder().setDatabase(it.database()));
             case HomeCall.FindFewKeys it -> request.setFindFewKeys(FewKeysCodec.encode(it));
+            case HomeCall.Pin it -> request.setPin(PinCodec.encode(it));
             case HomeCall.Drain _ -> request.setDrain(DrainHome.getDefaultInstance());
         };
     }
@@ -125,6 +127,10 @@ public final class HomeCallCodec {
                         FewKeysCodec.decode(request.getFindFewKeys(), placement, deadlineNanos),
                         found -> response.setFewKeys(FewKeysCodec.encode(found)));
             case DRAIN -> new ReceivedCall<>(new HomeCall.Drain(placement, deadlineNanos), response::setDrained);
+            case PIN ->
+                new ReceivedCall<>(
+                        PinCodec.decode(request.getPin(), placement, deadlineNanos),
+                        answer -> response.setPinned(PinCodec.encode(answer)));
             case CALL_NOT_SET -> throw new MalformedException("the request has no call that this version knows");
         };
     }
@@ -151,6 +157,7 @@ public final class HomeCallCodec {
             case HomeCall.FindFewKeys it
             when response.hasFewKeys() -> it.answeredWith(FewKeysCodec.decode(response.getFewKeys()));
             case HomeCall.Drain it when response.hasDrained() -> it.answeredWith(response.getDrained());
+            case HomeCall.Pin it when response.hasPinned() -> it.answeredWith(PinCodec.decode(response.getPinned()));
             case HomeCall<R> _ -> throw new MalformedException("it is of the wrong kind, " + response.getResultCase());
         };
     }

@@ -63,6 +63,7 @@ public final class PullCodec {
                 .setPlacement(request.placement())
                 .setNodeNumber(request.node())
                 .setWallMillis(request.wallMillis())
+                .setPin(request.pin())
                 .setTakesBase(true);
         for (PartitionClock clock : request.clocks()) {
             message.addClocks(encode(clock));
@@ -93,7 +94,8 @@ public final class PullCodec {
                 StorageRequestCodec.positive("node_number", request.getNodeNumber()),
                 clocks,
                 AlgebraCodec.millis(request.getWallMillis()),
-                request.getFar() ? Optional.of(new Requests.FarPull(brief)) : Optional.empty());
+                request.getFar() ? Optional.of(new Requests.FarPull(brief)) : Optional.empty(),
+                request.getPin());
     }
 
     public static io.dotkv.proto.storage.v1.PartitionClock encode(PartitionClock clock) {

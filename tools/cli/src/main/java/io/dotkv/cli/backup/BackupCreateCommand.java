@@ -1,6 +1,7 @@
 package io.dotkv.cli.backup;
 
 import io.dotkv.cli.api.ConsoleCommand;
+import io.dotkv.cli.api.DisplayText;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.api.FileErrors;
 import io.dotkv.cli.api.UsageException;
@@ -24,7 +25,7 @@ import picocli.CommandLine.Parameters;
         name = "create",
         description = {
             "Backs up a running cluster: all keys, strict keys, sequences, users and roles.",
-            "Each partition is a snapshot of one replica, with every write that was acknowledged at quorum before the start. Tokens and the history of keys are not included.",
+            "It has every write that was acknowledged at quorum before the start, and the Redis commands up to one instant, for which they pause briefly. Tokens and the history of keys are not included.",
             "--output raw prints the number of the backup."
         },
         exitCodeList = {
@@ -38,7 +39,8 @@ final class BackupCreateCommand extends ConsoleCommand {
     @Parameters(
             index = "0",
             paramLabel = "PATH",
-            description = "A folder, to which the backup is added, or a new file that ends with .tar.")
+            description =
+                    "A folder, to which the backup is added, a new file that ends with .tar, or - for a stream on standard output.")
     private Path path = Path.of("");
 
     @Option(
@@ -51,6 +53,12 @@ final class BackupCreateCommand extends ConsoleCommand {
             description = "Finish an interrupted backup, which keeps its start time. By default it is discarded.")
     private boolean resumes;
 
+    @Option(
+            names = "--no-instant",
+            description =
+                    "Read each partition at a moment of its own. No command pauses, and --resume keeps all finished partitions, but Redis transactions can be torn.")
+    private boolean hasNoInstant;
+
     @Mixin
     private OutputOption output = new OutputOption();
 
@@ -61,8 +69,12 @@ final class BackupCreateCommand extends ConsoleCommand {
     public Integer call() throws IOException {
         boolean isTar = path.toString().endsWith(".tar");
         UsageException.refuse(isTar && isIncremental, "--incremental needs a folder; a tar file gets one full backup");
-        Backup backup;
         BackupOptions options = isIncremental ? BackupOptions.DEFAULT.incremental() : BackupOptions.DEFAULT;
+        options = hasNoInstant ? options.withoutInstant() : options;
+        if (path.toString().equals("-")) {
+            return toStream(options);
+        }
+        Backup backup;
         try (BackupProgress progress = new BackupProgress(console);
                 DotKv db = transfer.open()) {
             backup = transfer.backups(db, progress).create(path, resumes ? options.resuming() : options);
@@ -83,6 +95,26 @@ final class BackupCreateCommand extends ConsoleCommand {
             console.say("the backup has no users and roles: only upgraded nodes export them.");
         }
         BackupTable.print(console, output.form(), List.of(backup));
+        return ExitCode.OK;
+    }
+
+    private int toStream(BackupOptions options) throws IOException {
+        UsageException.refuse(
+                isIncremental || resumes, "--incremental and --resume need a folder; a stream gets one full backup");
+        UsageException.refuse(console.screen().seesAnswers(), "a backup stream is binary: send it to a pipe or file");
+        boolean isComplete = false;
+        try (BackupProgress progress = new BackupProgress(console);
+                DotKv db = transfer.open()) {
+            Backup backup = transfer.backups(db, progress).create(console.bytes(), options);
+            isComplete = true;
+            progress.close();
+            console.say("the backup stream is complete, with "
+                    + DisplayText.count(backup.size().rows(), "row", "rows") + ".");
+        } finally {
+            if (!isComplete) {
+                console.say("the backup stream is incomplete, and must be created again.");
+            }
+        }
         return ExitCode.OK;
     }
 }

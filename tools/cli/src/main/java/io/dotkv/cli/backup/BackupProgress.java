@@ -48,6 +48,12 @@ class BackupProgress implements BackupListener, AutoCloseable {
     }
 
     @Override
+    public synchronized void withoutInstant(String why) {
+        progress.say("the backup has no instant, because " + DisplayText.line(why)
+                + ". It can tear Redis transactions and scripts that run meanwhile.");
+    }
+
+    @Override
     public synchronized void ofOneRegion(String region) {
         progress.say("the backup has what the region " + DisplayText.line(region)
                 + " has acknowledged. Other regions could not be asked, so it may lack their newest writes.");

@@ -9,8 +9,13 @@ import io.dotkv.cli.option.OutputOption;
 import io.dotkv.client.admin.backup.Backup;
 import io.dotkv.client.admin.backup.BackupPartition;
 import io.dotkv.client.admin.backup.BackupStore;
+import io.dotkv.client.admin.backup.BackupStream;
+import io.dotkv.client.admin.backup.RowVerifier;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -18,7 +23,7 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "show",
         description = {
-            "Shows the manifest of a backup, with the replica and the moment of each partition.",
+            "Shows the manifest of a backup, with its instant, and the replica of each partition.",
             "--output raw prints the id of the backup."
         },
         exitCodeList = {ExitCode.LINE_OK, ExitCode.LINE_USAGE, BackupCommand.LINE_BAD_BACKUP, ExitCode.LINE_INTERNAL})
@@ -31,22 +36,34 @@ final class BackupShowCommand extends ConsoleCommand {
 
     @Override
     public Integer call() throws IOException {
-        BackupStore store = selected.open(console);
-        Backup backup = store.backup(selected.number());
-        switch (output.form()) {
-            case RAW -> console.out().println(backup.id());
-            case JSON -> console.out().println(Json.lines(store.manifest(backup.number())));
-            case TABLE -> print(backup, store.partitions(backup.number()));
+        if (selected.isStream()) {
+            BackupStream stream = selected.readStream(console, RowVerifier.NONE);
+            show(stream.backup(), stream.instant(), stream.partitions(), stream.manifest());
+        } else {
+            BackupStore store = selected.open(console);
+            Backup backup = store.backup(selected.number());
+            int number = backup.number();
+            show(backup, store.instant(number), store.partitions(number), store.manifest(number));
         }
         return ExitCode.OK;
     }
 
-    private void print(Backup backup, List<BackupPartition> partitions) {
+    private void show(
+            Backup backup, Optional<Instant> instant, List<BackupPartition> partitions, Map<String, Object> manifest) {
+        switch (output.form()) {
+            case RAW -> console.out().println(backup.id());
+            case JSON -> console.out().println(Json.lines(manifest));
+            case TABLE -> print(backup, instant, partitions);
+        }
+    }
+
+    private void print(Backup backup, Optional<Instant> instant, List<BackupPartition> partitions) {
         new Table()
                 .row("backup", backup.number() + ", " + BackupTable.kind(backup))
                 .row("id", backup.id())
                 .row("cluster", backup.source().clusterId())
                 .row("started", DisplayText.time(backup.started()))
+                .row("instant", instant.map(DisplayText::time).orElse("none, so Redis transactions can be torn"))
                 .row("finished", DisplayText.time(backup.finished()))
                 .printTo(console.out());
         console.out().println();

@@ -3,9 +3,11 @@ package io.dotkv.cli.backup;
 import io.dotkv.cli.api.ConsoleCommand;
 import io.dotkv.cli.api.ExitCode;
 import io.dotkv.cli.option.OutputOption;
+import io.dotkv.client.admin.backup.Backup;
 import io.dotkv.client.admin.backup.BackupChain;
 import io.dotkv.client.admin.backup.RowVerifier;
 import java.io.IOException;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -37,12 +39,19 @@ public final class BackupVerifyCommand extends ConsoleCommand {
 
     @Override
     public Integer call() throws IOException {
+        List<Backup> newestFirst = selected.isStream()
+                ? List.of(selected.readStream(console, check).backup())
+                : verifyChain();
+        BackupTable.print(console, output.form(), newestFirst.reversed());
+        console.say("backup " + newestFirst.getFirst().number() + " is intact.");
+        return ExitCode.OK;
+    }
+
+    private List<Backup> verifyChain() throws IOException {
         BackupChain chain = selected.open(console).chain(selected.number());
         try (BackupProgress progress = new BackupProgress(console)) {
             chain.verify(check, progress);
         }
-        BackupTable.print(console, output.form(), chain.backups().reversed());
-        console.say("backup " + chain.newest().number() + " is intact.");
-        return ExitCode.OK;
+        return chain.backups();
     }
 }

@@ -11,7 +11,9 @@ import io.dotkv.cli.option.OutputOption;
 import io.dotkv.cli.option.PrefixOption;
 import io.dotkv.client.DotKv;
 import io.dotkv.client.admin.backup.Backup;
+import io.dotkv.client.admin.backup.BackupAdmin;
 import io.dotkv.client.admin.backup.BackupChain;
+import io.dotkv.client.admin.backup.BackupStream;
 import io.dotkv.client.admin.backup.RestoreOptions;
 import io.dotkv.client.admin.backup.RestoreResult;
 import io.dotkv.client.admin.backup.RowVerifier;
@@ -20,6 +22,7 @@ import io.dotkv.client.call.DotKvException;
 import io.dotkv.client.call.RefusedException;
 import io.dotkv.client.call.UnknownOutcomeException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +42,7 @@ import picocli.CommandLine.Option;
             "0:the restore is complete",
             ExitCode.LINE_USAGE,
             "4:unavailable: nothing was restored",
-            "5:incomplete: some keys may be restored; the same command continues",
+            "5:incomplete: some keys may be restored; the same command continues, with a whole copy of a damaged stream",
             "6:refused: the backup is damaged, or the restore could undo deletes; nothing was restored",
             ExitCode.LINE_INTERNAL
         })
@@ -111,11 +114,15 @@ public final class RestoreCommand extends ConsoleCommand {
     @Override
     public Integer call() throws IOException {
         UsageException.refuse(sequenceGap < 0, "--sequence-gap is 0 or more, not " + sequenceGap);
-        BackupChain chain = selected.open(console).chain(selected.number());
+        BackupChain chain = selected.isStream() ? null : selected.open(console).chain(selected.number());
         RestoreResult result;
-        try (BackupProgress progress = new RestoreProgress();
+        try (InputStream in = chain == null ? selected.input(console) : InputStream.nullInputStream();
+                BackupProgress progress = new RestoreProgress();
                 DotKv db = transfer.open()) {
-            result = transfer.backups(db, progress).restore(chain, options());
+            BackupAdmin backups = transfer.backups(db, progress);
+            result = chain == null
+                    ? backups.restore(BackupStream.open(in), options())
+                    : backups.restore(chain, options());
         } catch (UnknownOutcomeException failure) {
             throw failure.getCause() instanceof DotKvException cause ? withAdvice(cause) : failure;
         }

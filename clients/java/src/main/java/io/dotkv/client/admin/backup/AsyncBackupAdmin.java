@@ -1,6 +1,7 @@
 package io.dotkv.client.admin.backup;
 
 import io.dotkv.client.internal.Caller;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -54,6 +55,16 @@ public final class AsyncBackupAdmin {
     /** See {@link BackupAdmin#create(Path, BackupOptions)}. */
     public CompletionStage<Backup> create(Path path, BackupOptions options) {
         return onThread(() -> new BackupAdmin(this).create(path, options));
+    }
+
+    /** See {@link BackupAdmin#create(OutputStream, BackupOptions)}. */
+    public CompletionStage<Backup> create(OutputStream out, BackupOptions options) {
+        return onThread(() -> new BackupAdmin(this).create(out, options));
+    }
+
+    /** See {@link BackupAdmin#restore(BackupStream, RestoreOptions)}. */
+    public CompletionStage<RestoreResult> restore(BackupStream stream, RestoreOptions options) {
+        return onThread(() -> new BackupAdmin(this).restore(stream, options));
     }
 
     /** See {@link BackupAdmin#restore(Path)}. */

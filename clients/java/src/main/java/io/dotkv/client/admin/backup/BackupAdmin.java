@@ -1,6 +1,7 @@
 package io.dotkv.client.admin.backup;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 
@@ -46,13 +47,21 @@ public final class BackupAdmin {
     }
 
     /**
-     * Backs up all keys, strict keys, sequences, users and roles. After a failure, {@link BackupOptions#resuming}
-     * continues it.
+     * Backs up all keys, strict keys, sequences, users and roles. The backup has the Redis commands of the node's
+     * region up to one instant. After a failure, {@link BackupOptions#resuming} continues it.
      *
      * @param path a folder, to which the backup is added, or a new file that ends with {@code .tar}
      */
     public Backup create(Path path, BackupOptions options) throws IOException {
         return new BackupWriter(async.transfer(), options).to(path);
+    }
+
+    /**
+     * Writes a full backup as a {@link BackupStream}, without a local copy, and leaves the output open. After a
+     * failure, the stream lacks its end.
+     */
+    public Backup create(OutputStream out, BackupOptions options) throws IOException {
+        return new BackupWriter(async.transfer(), options).to(out);
     }
 
     /** Restores the newest complete backup of a folder or a tar file. */
@@ -67,6 +76,14 @@ public final class BackupAdmin {
      *     the same call continues the restore
      */
     public RestoreResult restore(BackupChain chain, RestoreOptions options) throws IOException {
-        return new BackupRestorer(async.transfer(), chain, options).restore();
+        return BackupRestorer.restore(async.transfer(), chain, options);
+    }
+
+    /**
+     * The same for a stream, of which each part is checked before it is written. So a stream that is damaged or cut off
+     * leaves the restore incomplete, and a whole copy of the stream continues it.
+     */
+    public RestoreResult restore(BackupStream stream, RestoreOptions options) throws IOException {
+        return BackupRestorer.restore(async.transfer(), stream, options);
     }
 }

@@ -66,6 +66,10 @@ public final class BackupChain {
         return summaries;
     }
 
+    StoredBackup stored() {
+        return newest;
+    }
+
     BackupManifest manifest() {
         return newest.manifest();
     }

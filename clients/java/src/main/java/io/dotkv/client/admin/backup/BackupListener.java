@@ -21,6 +21,9 @@ public interface BackupListener {
     /** A database keeps its rule of partitioning, although the backup has this other one. The restore goes on. */
     default void ruleNotRestored(int database, String rule, String why) {}
 
+    /** The cluster can have no instant, so the partitions are read at different moments. */
+    default void withoutInstant(String why) {}
+
     /** Other regions could not be asked, so the backup is sure to have only what this region has acknowledged. */
     default void ofOneRegion(String region) {}
 

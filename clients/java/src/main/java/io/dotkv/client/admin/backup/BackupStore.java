@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -63,6 +64,8 @@ public final class BackupStore {
             throw new BackupException(path + " does not exist.");
         } else if (Files.exists(path.resolve(CHECKSUM))) {
             throw new BackupException(path + " is one backup. Name the folder that contains it.");
+        } else if (BackupStream.isIn(path)) {
+            throw new BackupException(path + " is a backup stream, which can only be shown, verified and restored.");
         } else if (!Files.isDirectory(path)) {
             Map<String, ByteSource> entries = TarFile.read(path);
             return new BackupStore(path, entries.keySet().stream(), name -> Optional.ofNullable(entries.get(name)));
@@ -111,6 +114,14 @@ public final class BackupStore {
     /** Reads and checks the manifest of a backup; with 0, of the newest. */
     public Backup backup(int number) throws IOException {
         return read(number).summary();
+    }
+
+    /**
+     * The time up to which a backup has the Redis commands of its region; with 0, of the newest. Empty if its
+     * partitions were read at different moments.
+     */
+    public Optional<Instant> instant(int number) throws IOException {
+        return read(number).instant();
     }
 
     /** The partitions of a backup, in order; with 0, of the newest. */

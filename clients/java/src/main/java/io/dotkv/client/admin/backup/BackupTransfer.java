@@ -5,6 +5,7 @@ import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.RateLimiter;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.Message;
+import io.dotkv.client.call.Endpoint;
 import io.dotkv.client.call.Retry;
 import io.dotkv.client.internal.Attempts;
 import io.dotkv.client.internal.Blocking;
@@ -14,11 +15,17 @@ import io.dotkv.client.internal.Caller;
 import io.dotkv.client.internal.RetryPolicy;
 import io.dotkv.client.internal.ServerStream;
 import io.dotkv.client.internal.Stages;
+import io.dotkv.proto.backup.v1.BackupRow;
+import io.dotkv.proto.backup.v1.BackupServiceGrpc;
+import io.dotkv.proto.backup.v1.ReadSnapshotRequest;
+import io.dotkv.proto.backup.v1.ReadSnapshotResponse;
+import io.dotkv.proto.backup.v1.SnapshotEnd;
 import io.grpc.MethodDescriptor;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
@@ -40,6 +47,11 @@ final class BackupTransfer {
 
     interface PartitionWork<T> {
         T of(int partition) throws IOException;
+    }
+
+    interface RowTaker {
+        /** Returns whether further rows are wanted. */
+        boolean take(BackupRow row) throws IOException;
     }
 
     /** @param patience for how long after its first failure a call is retried */
@@ -80,7 +92,27 @@ final class BackupTransfer {
         listener.retrying(failure.toException(""));
     }
 
-    <R> R next(ServerStream<R> stream) throws CallFailed {
+    /** Passes on the rows of a snapshot, and returns its end; nothing if the taker has wanted no more. */
+    Optional<SnapshotEnd> read(Endpoint endpoint, ReadSnapshotRequest request, RowTaker taker)
+            throws CallFailed, IOException {
+        try (ServerStream<ReadSnapshotResponse> stream =
+                ServerStream.open(caller, endpoint, BackupServiceGrpc.getReadSnapshotMethod(), request)) {
+            while (true) {
+                ReadSnapshotResponse message = next(stream);
+                transferred(message.getRowsCount(), message.getSerializedSize());
+                for (BackupRow row : message.getRowsList()) {
+                    if (!taker.take(row)) {
+                        return Optional.empty();
+                    }
+                }
+                if (message.getEnd().hasTime()) {
+                    return Optional.of(message.getEnd());
+                }
+            }
+        }
+    }
+
+    private <R> R next(ServerStream<R> stream) throws CallFailed {
         try {
             return Blocking.await(stream.next(caller.timeout()));
         } catch (CompletionException checked) {

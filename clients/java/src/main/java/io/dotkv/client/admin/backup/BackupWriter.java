@@ -22,6 +22,7 @@ import io.dotkv.proto.security.v1.ExportPolicyRequest;
 import io.dotkv.proto.security.v1.Policy;
 import io.dotkv.proto.security.v1.SecurityServiceGrpc;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,6 +30,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates a backup. Each finished partition is recorded in a small file, so that the backup can be resumed. The
@@ -38,15 +40,18 @@ final class BackupWriter {
     private static final String PROGRESS = "progress";
     private static final String STARTED = "started.json";
     private static final int PARTITIONS_AT_ONCE = 2;
+    private static final int MAX_INSTANTS = 5;
 
     private final BackupTransfer calls;
     private final boolean isIncremental;
     private final boolean resumes;
+    private final boolean wantsInstant;
 
     BackupWriter(BackupTransfer calls, BackupOptions options) {
         this.calls = calls;
         this.isIncremental = options.isIncremental();
         this.resumes = options.resumes();
+        this.wantsInstant = options.wantsInstant();
     }
 
     Backup to(Path path) throws IOException {
@@ -54,7 +59,31 @@ final class BackupWriter {
         if (isTar && isIncremental) {
             throw new IllegalArgumentException("an incremental backup needs a folder; a tar file gets one full backup");
         }
-        StoredBackup backup = isTar ? toTar(path) : toFolder(path);
+        return announce(isTar ? toTar(path) : toFolder(path));
+    }
+
+    /** Writes a full backup as a {@link BackupStream}. What is written cannot be replaced, so it has one instant. */
+    Backup to(OutputStream out) throws IOException {
+        if (isIncremental || resumes) {
+            throw new IllegalArgumentException("a stream gets one full backup, and cannot be resumed");
+        }
+        BackupManifest.Builder manifest = newManifest(describe());
+        policy().ifPresent(manifest::setPolicy);
+        try (BackupInstant instant =
+                BackupInstant.begin(calls, manifest.getSource().getClusterId(), wantsInstant)) {
+            instant.noteIn(manifest);
+            BackupManifest.Builder head = manifest.clone().setFormat(BackupStore.LATEST_FORMAT);
+            head.getSourceBuilder().clearRulesVersion();
+            StreamWriter stream = new StreamWriter(calls, instant, out);
+            manifest.addAllPartitions(stream.write(head.build()));
+            stream.end(finish(manifest));
+        } catch (BackupInstant.LostException lost) {
+            throw lost.toFailure();
+        }
+        return announce(new StoredBackup(1, manifest.build()));
+    }
+
+    private Backup announce(StoredBackup backup) {
         backup.manifest().getPartitionsList().stream()
                 .map(partition -> partition.getSnapshot().getRegion())
                 .filter(region -> !region.isEmpty())
@@ -125,22 +154,48 @@ final class BackupWriter {
         }
         requireSameCluster(manifest.getSource(), source);
         BackupChain parents = manifest.getParentId().isEmpty() ? null : BackupChain.of(store, number - 1);
-        SnapshotWriter snapshots = new SnapshotWriter(calls, source.getClusterId(), parents);
-        manifest.addAllPartitions(calls.forEach(
-                source.getPartitions(), PARTITIONS_AT_ONCE, partition -> partition(snapshots, folder, partition)));
+        copyPartitions(manifest, folder, parents);
+        policy().ifPresent(manifest::setPolicy);
+        String json = json(finish(manifest));
+        PendingFile.write(folder.resolve(BackupStore.CHECKSUM), BackupStore.checksumOf(json));
+        PendingFile.write(folder.resolve(BackupStore.MANIFEST), json);
+        delete(folder.resolve(PROGRESS));
+        return new StoredBackup(number, manifest.build());
+    }
+
+    /** If a home loses the instant, the partitions that have changed are copied again from a new one. */
+    private void copyPartitions(BackupManifest.Builder manifest, Path folder, @Nullable BackupChain parents)
+            throws IOException {
+        DescribeSourceResponse source = manifest.getSource();
+        for (int instants = 1; ; instants++) {
+            try (BackupInstant instant = BackupInstant.begin(calls, source.getClusterId(), wantsInstant)) {
+                SnapshotWriter snapshots = new SnapshotWriter(calls, instant, parents);
+                manifest.addAllPartitions(calls.forEach(
+                        source.getPartitions(),
+                        PARTITIONS_AT_ONCE,
+                        partition -> partition(snapshots, instant, folder, partition)));
+                instant.noteIn(manifest);
+                return;
+            } catch (BackupInstant.LostException lost) {
+                if (instants == MAX_INSTANTS) {
+                    throw lost.toFailure();
+                }
+                calls.listener().retrying(lost.toFailure());
+            }
+        }
+    }
+
+    /** Completes a manifest that has all partitions. */
+    private BackupManifest finish(BackupManifest.Builder manifest) throws BackupException {
         if (describe().getRulesVersion() != manifest.getSource().getRulesVersion()) {
             throw new BackupException(
                     "a database has got another rule of partitioning since the backup began. Create a new backup, without --resume.");
         }
         // Older releases would not read a manifest with this field.
         manifest.getSourceBuilder().clearRulesVersion();
-        policy().ifPresent(manifest::setPolicy);
-        manifest.setFormat(formatOf(manifest));
-        String json = json(manifest.setFinished(Timestamps.now()));
-        PendingFile.write(folder.resolve(BackupStore.CHECKSUM), BackupStore.checksumOf(json));
-        PendingFile.write(folder.resolve(BackupStore.MANIFEST), json);
-        delete(folder.resolve(PROGRESS));
-        return new StoredBackup(number, manifest.build());
+        return manifest.setFormat(formatOf(manifest))
+                .setFinished(Timestamps.now())
+                .build();
     }
 
     private DescribeSourceResponse describe() {
@@ -173,13 +228,17 @@ final class BackupWriter {
         }
     }
 
-    private BackupManifest.Builder begin(BackupStore store, int number, Path folder, DescribeSourceResponse source)
-            throws IOException {
-        BackupManifest.Builder manifest = BackupManifest.newBuilder()
+    private static BackupManifest.Builder newManifest(DescribeSourceResponse source) {
+        return BackupManifest.newBuilder()
                 .setFormat(BackupStore.FORMAT)
                 .setId(UUID.randomUUID().toString())
                 .setSource(source)
                 .setStarted(Timestamps.now());
+    }
+
+    private BackupManifest.Builder begin(BackupStore store, int number, Path folder, DescribeSourceResponse source)
+            throws IOException {
+        BackupManifest.Builder manifest = newManifest(source);
         if (isIncremental && store.isComplete(number - 1)) {
             BackupManifest parent = store.read(0).manifest();
             requireSameCluster(parent.getSource(), source);
@@ -205,22 +264,26 @@ final class BackupWriter {
         }
     }
 
-    private static PartitionManifest partition(SnapshotWriter snapshots, Path folder, int partition)
-            throws IOException {
+    private static PartitionManifest partition(
+            SnapshotWriter snapshots, BackupInstant instant, Path folder, int partition) throws IOException {
         Path done = folder.resolve(PROGRESS).resolve(partition + ".json");
         Path file = folder.resolve(BackupStore.partitionFile(partition));
         PartitionManifest.Builder earlier = PartitionManifest.newBuilder();
         if (read(done, earlier)
+                && instant.admits(partition, earlier.getSnapshot())
                 && Files.exists(file)
                 && MoreFiles.asByteSource(file)
                         .hash(Hashing.sha256())
                         .toString()
                         .equals(earlier.getSha256())) {
-            return earlier.build();
+            return earlier.setSnapshot(instant.finished(partition, earlier.getSnapshot()))
+                    .build();
         }
         PartitionManifest written = snapshots.write(partition, file);
         PendingFile.write(done, json(written));
-        return written;
+        return written.toBuilder()
+                .setSnapshot(instant.finished(partition, written.getSnapshot()))
+                .build();
     }
 
     private static boolean read(Path file, Message.Builder into) throws IOException {

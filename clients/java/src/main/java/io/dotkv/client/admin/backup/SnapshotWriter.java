@@ -5,12 +5,8 @@ import com.google.common.hash.HashingOutputStream;
 import io.dotkv.client.call.Endpoint;
 import io.dotkv.client.internal.Attempts;
 import io.dotkv.client.internal.CallFailed;
-import io.dotkv.client.internal.ServerStream;
-import io.dotkv.proto.backup.v1.BackupRow;
-import io.dotkv.proto.backup.v1.BackupServiceGrpc;
 import io.dotkv.proto.backup.v1.PartitionManifest;
 import io.dotkv.proto.backup.v1.ReadSnapshotRequest;
-import io.dotkv.proto.backup.v1.ReadSnapshotResponse;
 import io.dotkv.proto.backup.v1.SnapshotEnd;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -27,31 +23,28 @@ final class SnapshotWriter {
     private static final int BUFFER_BYTES = 64 << 10;
 
     private final BackupTransfer calls;
-    private final String clusterId;
+    private final BackupInstant instant;
     private final @Nullable BackupChain parents;
 
     /** @param parents the chain that the backup continues; null for a full backup */
-    SnapshotWriter(BackupTransfer calls, String clusterId, @Nullable BackupChain parents) {
+    SnapshotWriter(BackupTransfer calls, BackupInstant instant, @Nullable BackupChain parents) {
         this.calls = calls;
-        this.clusterId = clusterId;
+        this.instant = instant;
         this.parents = parents;
     }
 
     PartitionManifest write(int partition, Path path) throws IOException {
-        ReadSnapshotRequest.Builder request = ReadSnapshotRequest.newBuilder()
-                .setClusterId(clusterId)
-                .setPartition(partition)
-                .setMaxFormat(BackupStore.LATEST_FORMAT);
+        ReadSnapshotRequest.Builder request = instant.requestFor(partition);
         if (parents != null) {
             request.setSince(
                     parents.manifest().getPartitions(partition).getSnapshot().getClock());
         }
         Attempts.Attempt<Optional<PartitionManifest>, IOException> attempt = (endpoint, failures) ->
                 copy(endpoint, request.setAttempt(failures).build(), path);
-        Optional<PartitionManifest> written = calls.retry(attempt);
+        Optional<PartitionManifest> written = instant.retry(partition, attempt);
         if (written.isEmpty()) {
             request.clearSince();
-            written = calls.retry(attempt);
+            written = instant.retry(partition, attempt);
         }
         return written.orElseThrow();
     }
@@ -66,7 +59,7 @@ final class SnapshotWriter {
                 GZIPOutputStream gzip = new GZIPOutputStream(hashed, BUFFER_BYTES)) {
             OutputStream out = new BufferedOutputStream(gzip, BUFFER_BYTES);
             DifferenceWriter difference = new DifferenceWriter(previous, out);
-            Optional<SnapshotEnd> end = read(endpoint, request, difference);
+            Optional<SnapshotEnd> end = calls.read(endpoint, request, difference::add);
             if (end.isEmpty()) {
                 return Optional.empty();
             }
@@ -78,25 +71,6 @@ final class SnapshotWriter {
                     .setSizeBytes(Files.size(path))
                     .setSha256(hashed.hash().toString())
                     .build());
-        }
-    }
-
-    private Optional<SnapshotEnd> read(Endpoint endpoint, ReadSnapshotRequest request, DifferenceWriter difference)
-            throws CallFailed, IOException {
-        try (ServerStream<ReadSnapshotResponse> stream =
-                ServerStream.open(calls.caller(), endpoint, BackupServiceGrpc.getReadSnapshotMethod(), request)) {
-            while (true) {
-                ReadSnapshotResponse message = calls.next(stream);
-                calls.transferred(message.getRowsCount(), message.getSerializedSize());
-                for (BackupRow row : message.getRowsList()) {
-                    if (!difference.add(row)) {
-                        return Optional.empty();
-                    }
-                }
-                if (message.getEnd().hasTime()) {
-                    return Optional.of(message.getEnd());
-                }
-            }
         }
     }
 }

@@ -10,6 +10,7 @@ import io.dotkv.client.internal.Times;
 import io.dotkv.proto.backup.v1.BackupManifest;
 import io.dotkv.proto.backup.v1.DescribeSourceResponse;
 import io.dotkv.proto.backup.v1.PartitionManifest;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,6 +30,10 @@ record StoredBackup(int number, BackupManifest manifest) {
                 Times.instant(manifest.getFinished()),
                 sizeOf(manifest.getPartitionsList()),
                 manifest.hasPolicy());
+    }
+
+    Optional<Instant> instant() {
+        return manifest.hasInstant() ? Optional.of(Times.instant(manifest.getInstant())) : Optional.empty();
     }
 
     List<BackupPartition> partitions() {
