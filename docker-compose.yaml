@@ -19,6 +19,8 @@ x-settings: &settings
   DOTKV_EXPECT: "3"
   # A demo: no TLS and no users. Its ports are published on loopback only. See docs/operate/security.md.
   DOTKV_INSECURE: "true"
+  # With this variable, all ports require a password.
+  DOTKV_PASSWORD: "${DOTKV_PASSWORD:-}"
 
 services:
   n1:

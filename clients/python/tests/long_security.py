@@ -69,3 +69,35 @@ class SecurityTest(unittest.TestCase):
         self.assertEqual(eventually(lambda: self.refusal(db, "cart:3")), "CERTIFICATE_REVOKED")
         self.run_command("cert create-client web --ca ca --out web")
         self.assertIsNone(self.refusal(db, "cart:3"))
+
+
+class PasswordTest(unittest.TestCase):
+    """One node with a password, and without TLS."""
+
+    def test_the_password_is_needed_and_its_file_is_followed(self):
+        folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        of_node, of_client = folder / "node", folder / "client"
+        of_node.write_text("grüne Äpfel\n", encoding="utf-8")
+        of_client.write_text("wrong\n")
+        nodes = Nodes(1, "--password-file", of_node)
+        self.addCleanup(nodes.close)
+        nodes.start_all()
+
+        def refusal(db):
+            try:
+                db.keys().put("key", "a")
+            except dotkv.RefusedError as refused:
+                return refused.reason
+            return None
+
+        def client(credentials):
+            return self.enterContext(dotkv.DotKv(nodes.endpoints, credentials=credentials, timeout=PATIENCE))
+
+        self.assertEqual(refusal(client(None)), "NO_CREDENTIALS")
+        self.assertIsNone(refusal(client(dotkv.Credentials(password="grüne Äpfel"))))
+        following = client(dotkv.Credentials(password_file=of_client))
+        self.assertEqual(refusal(following), "INVALID_TOKEN")
+        of_client.write_text("grüne Äpfel\nother\n", encoding="utf-8")
+        eventually(lambda: refusal(following) is None)
+        with self.assertRaisesRegex(ValueError, "over TLS only"):
+            dotkv.Credentials(token="secret")

@@ -143,6 +143,6 @@ export async function assertAccessible(page) {
  * @param {string} token
  */
 export async function signIn(page, token) {
-  await fill(page, "Token", token);
+  await fill(page, "Token or password", token);
   await press(page, "Sign in");
 }

@@ -1,4 +1,4 @@
-# See docs/operate/kubernetes.md. Choose one of tls.authorities and insecure; all else has a default.
+# See docs/operate/kubernetes.md. Choose tls.authorities, password.secret or insecure; all else has a default.
 
 # The number of pods. A lower number hands the data over first, and 0 stops the cluster and keeps its data.
 replicaCount: 3
@@ -32,8 +32,16 @@ region:
   # Other regions reach a pod as POD.DOMAIN:3001. Default: the domain of the headless Service.
   domain: ""
 
-# No TLS and no users: whoever reaches a pod can read, change and delete all data.
+# No TLS and no users: without a password, whoever reaches a pod can read, change and delete all data.
 insecure: false
+
+password:
+  # The secret whose key "password" all ports require. Without tls.authorities, the traffic is not encrypted.
+  secret: ""
+  # The key of that secret which the nodes read. While the password changes, this one has several lines.
+  nodeKey: password
+  # Still serve callers without the password, while a running cluster gets its first one.
+  optional: false
 
 tls:
   # The config map whose key ca.crt has the trusted authorities. Setting it turns TLS and authentication on.

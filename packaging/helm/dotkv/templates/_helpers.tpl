@@ -66,8 +66,8 @@ securityContext: {{- toYaml .Values.securityContext | nindent 2 }}
 {{- $founders := int $v.cluster.founders -}}
 {{- $least := int ($v.autoscaling.enabled | ternary $v.autoscaling.minReplicas $v.replicaCount) -}}
 {{- $most := int ($v.autoscaling.enabled | ternary $v.autoscaling.maxReplicas $v.replicaCount) -}}
-{{- if not (or $v.tls.authorities $v.insecure) -}}
-{{- fail "Set tls.authorities to the config map that has ca.crt, or set insecure=true, which lets everybody who reaches a pod read, change and delete all data." -}}
+{{- if not (or $v.tls.authorities $v.insecure (and ($v.password).secret (not $v.password.optional))) -}}
+{{- fail "Set tls.authorities to the config map that has ca.crt, or password.secret, or set insecure=true, which lets everybody who reaches a pod read, change and delete all data." -}}
 {{- end -}}
 {{- if and $v.tls.certManager.issuerRef (not $v.tls.authorities) -}}
 {{- fail "tls.certManager needs tls.authorities: the ca.crt in its secrets cannot be used to replace an authority." -}}
@@ -99,7 +99,7 @@ securityContext: {{- toYaml .Values.securityContext | nindent 2 }}
 {{- if and $v.zones.nodeLabel $v.zones.names -}}
 {{- fail "Set only one of zones.nodeLabel and zones.names." -}}
 {{- end -}}
-{{- if and $v.backup.claim $v.tls.authorities (not $v.backup.tokenSecret) (not $v.insecure) -}}
+{{- if and $v.backup.claim $v.tls.authorities (not $v.backup.tokenSecret) (not ($v.password).secret) (not $v.insecure) -}}
 {{- fail "With TLS, backups need backup.tokenSecret." -}}
 {{- end -}}
 {{- if and $v.metrics.podMonitor.enabled (not $v.metrics.enabled) -}}

@@ -1,6 +1,7 @@
 {{- $backup := .Values.backup }}
 {{- /* While a running cluster is being secured, there is no token yet, and the nodes still accept plain calls. */}}
-{{- $hasCredentials := and .Values.tls.authorities $backup.tokenSecret }}
+{{- $password := (.Values.password).secret }}
+{{- $hasCredentials := and .Values.tls.authorities (or $backup.tokenSecret (and $password (not .Values.insecure))) }}
 {{- range $kind, $schedule := dict "full" $backup.schedule "incremental" $backup.incrementalSchedule }}
 {{- if and $backup.claim $schedule }}
 ---
@@ -36,11 +37,18 @@ spec:
                 {{- end }}
                 {{- if $hasCredentials }}
                 - --certs=/etc/dotkv
+                {{- if $backup.tokenSecret }}
                 - --token-file=/etc/dotkv/token
+                {{- end }}
                 {{- end }}
                 {{- range $backup.options }}
                 - {{ replace "$" "$$" . | quote }}
                 {{- end }}
+              {{- with $password }}
+              env:
+                - name: DOTKV_PASSWORD
+                  valueFrom: {secretKeyRef: {name: {{ quote . }}, key: password}}
+              {{- end }}
               resources: {{- toYaml $backup.resources | nindent 16 }}
               volumeMounts:
                 - {name: backups, mountPath: /backups}
@@ -59,7 +67,9 @@ spec:
                 defaultMode: 0440
                 sources:
                   - configMap: {name: {{ quote $.Values.tls.authorities }}, items: [{key: ca.crt, path: ca.crt}]}
-                  - secret: {name: {{ quote $backup.tokenSecret }}, items: [{key: token, path: token}]}
+                  {{- with $backup.tokenSecret }}
+                  - secret: {name: {{ quote . }}, items: [{key: token, path: token}]}
+                  {{- end }}
             {{- end }}
 {{- end }}
 {{- end }}

@@ -14,6 +14,10 @@ spec:
       relabelings:
         - {action: replace, targetLabel: job, replacement: "dotkv/{{ .Release.Namespace }}/{{ include "dotkv.name" . }}"}
         - {action: replace, targetLabel: instance, sourceLabels: [__meta_kubernetes_pod_name]}
+      {{- with (.Values.password).secret }}
+      authorization:
+        credentials: {name: {{ quote . }}, key: password}
+      {{- end }}
       {{- if .Values.tls.authorities }}
       scheme: https
       tlsConfig:

@@ -87,10 +87,15 @@ spec:
             - --memory-mib={{ int .Values.memoryMiB }}
             {{- if .Values.insecure }}
             - --insecure
+            {{- end }}
+            {{- if and (.Values.password).secret .Values.password.optional }}
+            - --password-optional
+            {{- end }}
+            {{- if or .Values.insecure (not .Values.tls.authorities) }}
             {{- $service := printf "%s.%s" (include "dotkv.name" .) .Release.Namespace }}
             - --http-hosts={{ include "dotkv.name" . }},{{ $service }},{{ $service }}.svc,{{ $service }}.svc.{{ .Values.clusterDomain }}
             {{- end }}
-            {{- if .Values.tls.authorities }}
+            {{- if or .Values.tls.authorities (.Values.password).secret }}
             - --audit-log=/var/lib/dotkv/audit
             {{- end }}
             {{- if .Values.metrics.enabled }}
@@ -134,6 +139,10 @@ spec:
               valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
             - name: DOTKV_ENDPOINT
               value: $(POD_NAME).{{ include "dotkv.domain" . }}:3001
+            {{- if (.Values.password).secret }}
+            - name: DOTKV_PASSWORD_FILE
+              value: /etc/dotkv/password/file
+            {{- end }}
             {{- if .Values.tls.authorities }}
             - name: DOTKV_CERTS
               value: /etc/dotkv/certs/$(POD_NAME)
@@ -197,6 +206,9 @@ spec:
             {{- if .Values.tls.authorities }}
             - {name: certs, mountPath: /etc/dotkv/certs, readOnly: true}
             {{- end }}
+            {{- if (.Values.password).secret }}
+            - {name: password, mountPath: /etc/dotkv/password, readOnly: true}
+            {{- end }}
             {{- with .Values.extraVolumeMounts }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
@@ -223,6 +235,13 @@ spec:
                     - {key: tls.crt, path: {{ $name }}-{{ . }}/tls.crt}
                     - {key: tls.key, path: {{ $name }}-{{ . }}/tls.key}
               {{- end }}
+        {{- end }}
+        {{- with (.Values.password).secret }}
+        - name: password
+          secret:
+            secretName: {{ quote . }}
+            defaultMode: 0440
+            items: [{key: {{ $.Values.password.nodeKey | default "password" | quote }}, path: file}]
         {{- end }}
         {{- with .Values.extraVolumes }}
         {{- toYaml . | nindent 8 }}

@@ -74,7 +74,7 @@ class Channel:
             return Failure(Code.INTERNAL, f"{self._endpoint} has sent a malformed answer", str(self._endpoint))
 
     def _open(self, path: str, *headers: tuple[str, str]) -> Stream:
-        token = self.identity.token
+        authorization = self.identity.authorization
         return self.connection.open(
             [
                 (":method", "POST"),
@@ -85,6 +85,6 @@ class Channel:
                 ("te", "trailers"),
                 ("user-agent", "dotkv-python"),
                 *headers,
-                *([("authorization", f"Bearer {token}")] if token else []),
+                *([("authorization", authorization)] if authorization else []),
             ]
         )

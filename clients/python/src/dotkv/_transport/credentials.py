@@ -1,5 +1,6 @@
 """How a client trusts nodes and proves who it is. See docs/operate/security.md."""
 
+import base64
 import codecs
 import contextlib
 import os
@@ -18,7 +19,7 @@ class Identity:
     """The credentials of one connection."""
 
     tls: ssl.SSLContext | None
-    token: str = field(repr=False)
+    authorization: str = field(repr=False)
 
 
 class Credentials:
@@ -26,43 +27,59 @@ class Credentials:
 
     def __init__(
         self,
-        certs: str | os.PathLike[str],
+        certs: str | os.PathLike[str] | None = None,
         *,
         token: str | None = None,
         token_file: str | os.PathLike[str] | None = None,
+        password: str | None = None,
+        password_file: str | os.PathLike[str] | None = None,
     ) -> None:
-        """`certs` is a folder with ca.crt, and optionally tls.crt and tls.key. Raises OSError or ValueError."""
-        if token is not None and token_file is not None:
-            raise ValueError("give either token or token_file")
-        self._certs = Path(certs).absolute()
-        self._token_file = None if token_file is None else Path(token_file).absolute()
+        """`certs` is a folder with ca.crt, and optionally tls.crt and tls.key. Raises OSError or ValueError.
+
+        A password also works without `certs`, and can then be read on the network.
+        """
+        if [token, token_file, password, password_file].count(None) < 3:
+            raise ValueError("give either token or token_file or password or password_file")
+        is_password = password is not None or password_file is not None
+        if certs is None and not is_password:
+            raise ValueError("give certs or a password; a token is sent over TLS only")
+        self._certs = None if certs is None else Path(certs).absolute()
+        self._header = _basic if is_password else _bearer
+        file, secret = (password_file, password) if is_password else (token_file, token)
+        self._secret_file = None if file is None else Path(file).absolute()
         self._texts = self._read_certificates()
-        if self._token_file is not None:
-            token = _token(_text(self._token_file), self._token_file)
-        self._identity = Identity(self._load_certificates(), "" if token is None else _token(token, "token"))
+        if self._secret_file is not None:
+            header = self._header(_text(self._secret_file), self._secret_file)
+        else:
+            header = "" if secret is None else self._header(secret, "password" if is_password else "token")
+        self._identity = Identity(self._load_certificates(), header)
         self._read_at = time.monotonic()
 
     def identity(self, *, is_urgent: bool = False) -> Identity:
         """As of a moment ago, or of now if it is urgent. The same object as long as nothing has changed."""
         if is_urgent or time.monotonic() - self._read_at > _RECENT_SECONDS:
             self._read_at = time.monotonic()
-            tls, token = self._identity.tls, self._identity.token
+            tls, header = self._identity.tls, self._identity.authorization
             with contextlib.suppress(OSError, ValueError):
                 if (texts := self._read_certificates()) != self._texts:
                     tls, self._texts = self._load_certificates(), texts
             # A pipe can be read only once.
             with contextlib.suppress(OSError, ValueError):
-                if self._token_file is not None and self._token_file.is_file():
-                    token = _token(_text(self._token_file), self._token_file)
-            if Identity(tls, token) != self._identity:
-                self._identity = Identity(tls, token)
+                if self._secret_file is not None and self._secret_file.is_file():
+                    header = self._header(_text(self._secret_file), self._secret_file)
+            if Identity(tls, header) != self._identity:
+                self._identity = Identity(tls, header)
         return self._identity
 
     def _read_certificates(self) -> list[str]:
+        if self._certs is None:
+            return []
         files = (self._certs / name for name in ("ca.crt", "tls.crt", "tls.key"))
         return [_text(file) for file in files if file.is_file()]
 
-    def _load_certificates(self) -> ssl.SSLContext:
+    def _load_certificates(self) -> ssl.SSLContext | None:
+        if self._certs is None:
+            return None
         roots, certificate, key = (self._certs / name for name in ("ca.crt", "tls.crt", "tls.key"))
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         context.set_alpn_protocols(["h2"])
@@ -87,10 +104,18 @@ def _text(file: Path) -> str:
     return data.decode("utf-16" if is_utf16 else "utf-8", "replace").replace("\ufeff", "")
 
 
-def _token(text: str, source: object) -> str:
+def _bearer(text: str, source: object) -> str:
     if not re.fullmatch("[!-~]+", text.strip()):
         raise ValueError(f"{source} has no token, which is one word of ASCII characters")
-    return text.strip()
+    return f"Bearer {text.strip()}"
+
+
+def _basic(text: str, source: object) -> str:
+    """The header for the password in the first line."""
+    if not text.strip():
+        raise ValueError(f"{source} has no password")
+    password = re.split("[\r\n]", text.strip())[0].strip()
+    return "Basic " + base64.b64encode(f"default:{password}".encode()).decode()
 
 
 PLAIN = Identity(None, "")

@@ -100,7 +100,8 @@ final class ClientWrappersTest {
                 new MetricsSettings(Optional.of(new HostPort("127.0.0.1", metricsPort)), Optional.empty(), false),
                 "n1",
                 loops,
-                Optional.empty());
+                Optional.empty(),
+                security::admitsToMetrics);
         diagnostics = new Diagnostics(
                 "n1",
                 new InitialSettings(

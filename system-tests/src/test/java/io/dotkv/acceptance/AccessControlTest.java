@@ -246,7 +246,7 @@ final class AccessControlTest {
     }
 
     /** The rpcs of all proto files, by their full names. */
-    private static Map<String, Descriptors.MethodDescriptor> rpcs() throws Exception {
+    static Map<String, Descriptors.MethodDescriptor> rpcs() throws Exception {
         Map<String, Descriptors.MethodDescriptor> rpcs = new TreeMap<>();
         try (Stream<Path> files = Files.walk(Path.of("../proto/src/main/proto"))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
@@ -277,7 +277,7 @@ final class AccessControlTest {
     }
 
     /** The status of a call with one request; OK at the first answer. */
-    private static Status call(Channel channel, String rpc, byte[] request) {
+    static Status call(Channel channel, String rpc, byte[] request) {
         MethodDescriptor.Marshaller<byte[]> bytes = new MethodDescriptor.Marshaller<>() {
             @Override
             public InputStream stream(byte[] value) {

@@ -7,6 +7,9 @@ import java.nio.charset.StandardCharsets;
 
 /** Hashes the secrets of access tokens. A secret has 256 random bits, so a fast hash without salt protects it. */
 public final class Secrets {
+    /** The beginning of each secret that the client library makes. */
+    public static final String PREFIX = "dotkv_";
+
     private static final int ID_DIGITS = 16;
 
     private Secrets() {}

@@ -82,7 +82,8 @@ final class Node {
                 settings.metrics(),
                 settings.name().name(),
                 ports.loops(),
-                security.certificates().map(own -> own::http));
+                security.certificates().map(own -> own::http),
+                security::admitsToMetrics);
         metrics.observe(security);
         if (log.isPresent()) {
             metrics.observe(log.get());

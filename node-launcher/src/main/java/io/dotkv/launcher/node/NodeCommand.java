@@ -4,6 +4,7 @@ import static io.dotkv.cli.api.UsageException.refuse;
 
 import io.dotkv.cli.api.HostPortConverter;
 import io.dotkv.cli.api.UsageException;
+import io.dotkv.cli.arguments.EnvironmentDefaults;
 import io.dotkv.discovery.NameCache;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kubernetes.PodName;
@@ -248,6 +249,9 @@ public final class NodeCommand implements Callable<Integer> {
 
     /** @param isEmbedded whether the log and the heap are those of another program */
     NodeSettings settings(boolean isEmbedded) {
+        if (command.defaultValueProvider() instanceof EnvironmentDefaults environment) {
+            security.useVariables(environment);
+        }
         Set<Service> running = layers.running();
         boolean member = running.contains(Service.CLUSTER);
         NodeSettings.Joining joining = seeds.settings(member);

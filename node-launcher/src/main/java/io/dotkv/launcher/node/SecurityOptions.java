@@ -3,12 +3,15 @@ package io.dotkv.launcher.node;
 import static io.dotkv.cli.api.UsageException.refuse;
 
 import io.dotkv.cli.api.UsageException;
+import io.dotkv.cli.arguments.EnvironmentDefaults;
 import io.dotkv.net.HostPort;
+import io.dotkv.net.Passwords;
 import io.dotkv.security.SecuritySettings;
 import io.dotkv.security.SecuritySettings.Audience;
 import io.dotkv.tls.NodeCertificates;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +21,8 @@ import picocli.CommandLine.Option;
 
 /** The options of a node for TLS, authentication, the audit log and connections. */
 public final class SecurityOptions {
+    private static final String PASSWORD_VARIABLE = "DOTKV_PASSWORD";
+
     @Option(
             names = "--certs",
             paramLabel = "FOLDER",
@@ -29,8 +34,24 @@ public final class SecurityOptions {
             names = "--insecure",
             fallbackValue = "true",
             description =
-                    "Let everybody who reaches the port do everything, without TLS. Together with --certs: until dotkv security enable.")
+                    "Let everybody who reaches the port do everything, without TLS, unless there is a password. Together with --certs: until dotkv security enable.")
     private boolean isInsecure;
+
+    @Option(
+            names = "--password-file",
+            paramLabel = "FILE",
+            description =
+                    "Require this password on all ports, also without TLS. Further lines have further passwords that are accepted. The file is reloaded when it changes. DOTKV_PASSWORD takes the password itself.")
+    private @Nullable Path passwordFile;
+
+    @Option(
+            names = "--password-optional",
+            fallbackValue = "true",
+            description = "Still serve callers without the password, while a running cluster gets its first one.")
+    private boolean isPasswordOptional;
+
+    /** No option takes it, since other users can list the arguments of a process. */
+    private String passwordVariable = "";
 
     @Option(
             names = "--ca",
@@ -91,6 +112,36 @@ public final class SecurityOptions {
                     "Maximum number of connections from one IP address. Default: 1000 with --certs, else no limit.")
     private @Nullable Integer connectionsPerAddress;
 
+    /** Takes the variable with the password, which counts unless there is a file. */
+    void useVariables(EnvironmentDefaults environment) {
+        passwordVariable = environment.variable(PASSWORD_VARIABLE);
+    }
+
+    private boolean hasPassword() {
+        return passwordFile != null || !passwordVariable.isEmpty();
+    }
+
+    private Optional<SecuritySettings.Password> password() {
+        refuse(
+                isPasswordOptional && !hasPassword(),
+                "--password-optional needs --password-file or " + PASSWORD_VARIABLE);
+        // Not named, since it may be a password that was given by mistake.
+        refuse(passwordFile != null && Files.notExists(passwordFile), "--password-file must name a file that exists");
+        try {
+            return !hasPassword()
+                    ? Optional.empty()
+                    : Optional.of(new SecuritySettings.Password(
+                            passwordFile == null
+                                    ? Passwords.in(passwordVariable, PASSWORD_VARIABLE)
+                                    : Passwords.in(passwordFile),
+                            // A pipe can be read only once.
+                            Optional.ofNullable(passwordFile).filter(Files::isRegularFile),
+                            isPasswordOptional));
+        } catch (IOException e) {
+            throw new UsageException((passwordFile == null ? "" : "--password-file: ") + e.getMessage());
+        }
+    }
+
     /** The name of the node in its certificate. */
     Optional<String> nodeName() {
         try {
@@ -106,18 +157,22 @@ public final class SecurityOptions {
     void requireProtected(String option, HostPort listen) {
         InetAddress address = listen.socketAddress().getAddress();
         refuse(
-                certs == null && !isInsecure && address != null && !address.isLoopbackAddress(),
+                certs == null
+                        && !isInsecure
+                        && (!hasPassword() || isPasswordOptional)
+                        && address != null
+                        && !address.isLoopbackAddress(),
                 option + " " + listen
-                        + " can be reached from other machines. Add --certs FOLDER (see dotkv cert --help), or --insecure, which lets everybody read, change and delete all data");
+                        + " can be reached from other machines. Add --certs FOLDER (see dotkv cert --help), --password-file FILE, or --insecure, which lets everybody read, change and delete all data");
     }
 
     /** The settings that the options make, or a usage error if they do not fit a node. */
     public SecuritySettings settings(String node, HostPort listen) {
         requireProtected("--listen", listen);
+        boolean audits = auditFolder != null || !auditedPrefixes.isEmpty();
         refuse(
-                certs == null
-                        && (authority != null || jwtKeys != null || auditFolder != null || !auditedPrefixes.isEmpty()),
-                "--ca, --jwt-keys, --audit-log and --audit-writes need --certs");
+                certs == null && (authority != null || jwtKeys != null || (audits && !hasPassword())),
+                "--ca, --jwt-keys, --audit-log and --audit-writes need --certs; the last two also work with a password");
         refuse((jwtKeys == null) != jwtIssuer.isEmpty(), "--jwt-keys and --jwt-issuer need each other");
         refuse(jwtKeys == null && jwtUserPrefix != null, "--jwt-user-prefix needs --jwt-keys");
         refuse(
@@ -133,6 +188,7 @@ public final class SecurityOptions {
         return new SecuritySettings(
                 Optional.ofNullable(certs),
                 isInsecure,
+                password(),
                 Optional.ofNullable(authority),
                 Optional.ofNullable(jwtKeys)
                         .map(keys -> new SecuritySettings.Jwt(

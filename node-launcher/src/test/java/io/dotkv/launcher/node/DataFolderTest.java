@@ -80,7 +80,7 @@ class DataFolderTest {
             layers = new Layers(
                     settings,
                     ports,
-                    new NodeMetrics(settings.metrics(), "n", ports.loops(), Optional.empty()),
+                    new NodeMetrics(settings.metrics(), "n", ports.loops(), Optional.empty(), (_, _) -> true),
                     failure -> {});
             try {
                 layers.build();

@@ -18,14 +18,14 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the checks of a node with certificates share. It makes a {@link GuardedCall} of each gRPC call, and has open
- * calls and lasting operations checked again. Any thread.
+ * What the checks of a node with certificates or a password share. It makes a {@link GuardedCall} of each gRPC call,
+ * and has open calls and lasting operations checked again. Any thread.
  */
 final class AccessControl implements ServerInterceptor {
     private final AccessTable table;
     private final Authenticator authenticator;
     private final AuditTrail audit;
-    private final BooleanSupplier isOpen;
+    private final Leniency leniency;
     private final Set<GuardedCall<?, ?>> calls = ConcurrentHashMap.newKeySet();
     private final Map<String, UserQuota> quotas = new ConcurrentHashMap<>();
     private final Set<Runnable> lasting = ConcurrentHashMap.newKeySet();
@@ -33,15 +33,23 @@ final class AccessControl implements ServerInterceptor {
     private final long userBytes;
 
     /**
-     * @param isOpen whether callers without credentials may do everything
-     * @param userBytes the default limit of a user
+     * What a node does without.
+     *
+     * @param takesPlaintext whether a connection needs no TLS
+     * @param takesAnonymous whether callers without credentials may then do everything
      */
-    AccessControl(
-            AccessTable table, Authenticator authenticator, AuditTrail audit, BooleanSupplier isOpen, long userBytes) {
+    record Leniency(BooleanSupplier takesPlaintext, boolean takesAnonymous) {
+        boolean isOpen() {
+            return takesAnonymous && takesPlaintext.getAsBoolean();
+        }
+    }
+
+    /** @param userBytes the default limit of a user */
+    AccessControl(AccessTable table, Authenticator authenticator, AuditTrail audit, Leniency leniency, long userBytes) {
         this.table = table;
         this.authenticator = authenticator;
         this.audit = audit;
-        this.isOpen = isOpen;
+        this.leniency = leniency;
         this.userBytes = userBytes;
     }
 
@@ -61,13 +69,40 @@ final class AccessControl implements ServerInterceptor {
         return guarded.start(headers, next);
     }
 
-    /** The login of a client, or a {@link DeniedException}. */
+    /**
+     * The login of a client, or a {@link DeniedException}. One with a password outlasts a change of it, as in Redis. So
+     * that change breaks no connection.
+     */
     Login login(OpenConnection connection, @Nullable String authorization) {
-        return new Login(this, () -> identify(connection, authorization));
+        return new Login(this, () -> identify(connection, authorization), before -> {
+            requireTls(connection);
+            return before.kind() == Caller.Kind.PASSWORD ? before : identify(connection, authorization);
+        });
     }
 
-    private Caller identify(OpenConnection connection, @Nullable String authorization) {
-        if (!connection.isEncrypted() && !isOpen.getAsBoolean()) {
+    /** Whether a client has valid credentials of any kind, or needs none. */
+    boolean admits(OpenConnection connection, @Nullable String authorization) {
+        try {
+            return leniency.isOpen()
+                    || authenticator.identify(connection, authorization).kind() != Caller.Kind.ANONYMOUS;
+        } catch (DeniedException _) {
+            return false;
+        }
+    }
+
+    /** Refuses unless a caller has a level. Where TLS is required, only a certificate makes a node. */
+    void require(Caller caller, AccessLevel level) {
+        if (level == AccessLevel.NODE
+                && caller.kind() == Caller.Kind.PASSWORD
+                && !leniency.takesPlaintext.getAsBoolean()) {
+            throw caller.isNoNode();
+        } else if (!isExempt(caller)) {
+            caller.require(level, null);
+        }
+    }
+
+    private void requireTls(OpenConnection connection) {
+        if (!connection.isEncrypted() && !leniency.takesPlaintext.getAsBoolean()) {
             // A node that has connected before security was enabled comes back with TLS.
             connection.leaveSoon();
             throw new DeniedException(
@@ -75,6 +110,10 @@ final class AccessControl implements ServerInterceptor {
                     "TLS_REQUIRED",
                     "This node requires TLS. Use dotkv with --certs, or grpcurl with -cacert.");
         }
+    }
+
+    private Caller identify(OpenConnection connection, @Nullable String authorization) {
+        requireTls(connection);
         Caller caller = authenticator.identify(connection, authorization);
         if (caller.kind() != Caller.Kind.ANONYMOUS || isExempt(caller)) {
             connection.trust();
@@ -94,7 +133,7 @@ final class AccessControl implements ServerInterceptor {
 
     /** Whether the caller has no credentials and needs none. */
     boolean isExempt(Caller caller) {
-        return caller.kind() == Caller.Kind.ANONYMOUS && isOpen.getAsBoolean();
+        return caller.kind() == Caller.Kind.ANONYMOUS && leniency.isOpen();
     }
 
     /** Changes whenever credentials may have lost their meaning. */

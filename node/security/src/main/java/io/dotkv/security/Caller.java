@@ -3,6 +3,7 @@ package io.dotkv.security;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import com.google.rpc.Code;
+import io.dotkv.net.Passwords;
 import io.dotkv.proto.security.v1.Grant;
 import io.dotkv.proto.security.v1.Role;
 import io.dotkv.proto.security.v1.User;
@@ -20,10 +21,15 @@ import org.jspecify.annotations.Nullable;
 record Caller(Kind kind, User user) {
     static final Caller ANONYMOUS = new Caller(Kind.ANONYMOUS, User.getDefaultInstance());
 
+    static final Caller WITH_PASSWORD =
+            new Caller(Kind.PASSWORD, User.newBuilder().setName(Passwords.USER).build());
+
     /** How much is known of a caller. */
     enum Kind {
         ANONYMOUS,
         USER,
+        /** A client or a node that has the password. */
+        PASSWORD,
         NODE
     }
 
@@ -31,9 +37,14 @@ record Caller(Kind kind, User user) {
         return new Caller(Kind.NODE, User.newBuilder().setName(name).build());
     }
 
+    /** Whether it has all roles, and no limits. */
+    boolean isUnrestricted() {
+        return kind == Kind.NODE || kind == Kind.PASSWORD;
+    }
+
     /** Whether it has this level for a key, or for all keys of a prefix; without one, for some key. */
     private boolean has(AccessLevel level, int database, @Nullable ByteString key) {
-        if (kind == Kind.NODE || level == AccessLevel.ANYONE || (kind == Kind.USER && level == AccessLevel.USER)) {
+        if (isUnrestricted() || level == AccessLevel.ANYONE || (kind == Kind.USER && level == AccessLevel.USER)) {
             return true;
         }
         for (Grant grant : user.getGrantsList()) {
@@ -102,18 +113,20 @@ record Caller(Kind kind, User user) {
             throw new DeniedException(
                     Code.UNAUTHENTICATED,
                     "NO_CREDENTIALS",
-                    "This node requires a client certificate, or a token in the header \"authorization: Bearer TOKEN\".");
+                    "This node requires a client certificate, or a token or password in the header \"authorization: Bearer TOKEN\". dotkv takes them by --token-file or --password-file.");
         }
         if (level == AccessLevel.NODE) {
-            throw new DeniedException(
-                    Code.PERMISSION_DENIED,
-                    "NODES_ONLY",
-                    "Only nodes may call this rpc, and the caller is " + this + ".");
+            throw isNoNode();
         }
         throw new DeniedException(
                 Code.PERMISSION_DENIED,
                 "ROLE_MISSING",
                 "User " + user.getName() + " lacks the role " + level + (key == null ? "." : where(database, key)));
+    }
+
+    DeniedException isNoNode() {
+        return new DeniedException(
+                Code.PERMISSION_DENIED, "NODES_ONLY", "Only nodes may call this rpc, and the caller is " + this + ".");
     }
 
     /** A user with roles in single databases may have selected the strict one, so it is told which roles count. */
@@ -127,6 +140,7 @@ record Caller(Kind kind, User user) {
 
     @Override
     public String toString() {
-        return (kind.name().toLowerCase(Locale.ROOT) + " " + user.getName()).strip();
+        return ((kind == Kind.PASSWORD ? Kind.USER : kind).name().toLowerCase(Locale.ROOT) + " " + user.getName())
+                .strip();
     }
 }

@@ -77,8 +77,8 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         try {
             login = control.login(connection, authorization);
             Caller caller = caller();
-            requireLevel(caller);
-            if (caller.kind() != Caller.Kind.NODE && !control.isExempt(caller)) {
+            control.require(caller, rule.level());
+            if (!caller.isUnrestricted() && !control.isExempt(caller)) {
                 quota = control.quotaOf(caller.user());
                 count(getMethodDescriptor().getType().clientSendsOneMessage() ? CALL_BYTES : STREAM_BYTES);
                 requireRoom(Code.RESOURCE_EXHAUSTED);
@@ -97,18 +97,13 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         return Login.callerOf(login);
     }
 
-    private void requireLevel(Caller caller) {
-        if (!control.isExempt(caller)) {
-            caller.require(rule.level(), null);
-        }
-    }
-
     /** A node speaks only under the name of its certificate. */
     private void requireSender(Caller caller, @Nullable Q message) {
         Function<Q, String> sender = rule.sender();
         if (sender != null
                 && message != null
                 && !control.isExempt(caller)
+                && caller.kind() != Caller.Kind.PASSWORD
                 && !caller.user().getName().equals(sender.apply(message))) {
             throw new DeniedException(
                     Code.PERMISSION_DENIED,
@@ -134,7 +129,7 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         // A watch ends by itself when its consumer is slow.
         boolean isUnread = !getMethodDescriptor().getType().clientSendsOneMessage() && !isReady();
         if ((waitsForClient || isUnread)
-                && caller().kind() != Caller.Kind.NODE
+                && !caller().isUnrestricted()
                 && stalledSeconds.incrementAndGet() > STALL_SECONDS) {
             connection.abort();
         }
@@ -152,7 +147,7 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         try {
             if (!isOfClient && login instanceof Login known) {
                 Caller caller = known.current();
-                requireLevel(caller);
+                control.require(caller, rule.level());
                 requireSender(caller, request);
             }
         } catch (DeniedException denial) {

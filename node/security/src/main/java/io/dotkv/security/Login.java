@@ -2,6 +2,7 @@ package io.dotkv.security;
 
 import io.dotkv.replication.api.Access;
 import io.dotkv.replication.api.Principal;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -15,7 +16,7 @@ final class Login implements Principal {
     static final io.grpc.Context.Key<Principal> KEY = io.grpc.Context.keyWithDefault("dotkv-login", ANONYMOUS);
 
     private final AccessControl control;
-    private final Supplier<Caller> credentials;
+    private final Function<Caller, Caller> again;
     private volatile Checked last;
     private volatile BytesInFlight bytes = BytesInFlight.UNLIMITED;
 
@@ -23,8 +24,13 @@ final class Login implements Principal {
 
     /** @param credentials finds the caller, or refuses with a {@link DeniedException} */
     Login(AccessControl control, Supplier<Caller> credentials) {
+        this(control, credentials, _ -> credentials.get());
+    }
+
+    /** @param again finds the caller at each later check, from the one at the check before */
+    Login(AccessControl control, Supplier<Caller> credentials, Function<Caller, Caller> again) {
         this.control = control;
-        this.credentials = credentials;
+        this.again = again;
         this.last = new Checked(control.round(), credentials.get());
     }
 
@@ -42,7 +48,7 @@ final class Login implements Principal {
         Checked known = last;
         long round = control.round();
         if (known.round != round || known.caller.kind() == Caller.Kind.ANONYMOUS) {
-            known = new Checked(round, credentials.get());
+            known = new Checked(round, again.apply(known.caller));
             last = known;
         }
         return known.caller;

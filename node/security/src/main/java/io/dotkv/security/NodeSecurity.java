@@ -15,6 +15,12 @@ import io.dotkv.tls.DeniedException;
 import io.dotkv.tls.NodeCertificates;
 import io.dotkv.tls.PeerNegotiator;
 import io.grpc.BindableService;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
@@ -37,8 +43,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The security of one process: its certificates, and the checks of its calls. Without certificates, calls are not
- * checked. Any thread.
+ * The security of one process: its certificates and its password, and the checks of its calls. Without either, calls
+ * are not checked. Any thread.
  */
 public final class NodeSecurity implements Guard, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeSecurity.class);
@@ -52,11 +58,15 @@ public final class NodeSecurity implements Guard, AutoCloseable {
     private Optional<NodeCertificates> certificates = Optional.empty();
     private Optional<CertificateAuthority> authority = Optional.empty();
     private Optional<AccessControl> control = Optional.empty();
-    private volatile boolean isOpen = true;
+    private final Optional<PasswordCheck> passwords;
+    private final AccessControl.Leniency leniency;
+    private volatile boolean takesPlaintext = true;
 
     private NodeSecurity(SecuritySettings settings) {
         this.settings = settings;
         table = new AccessTable(settings.health().level, settings.reflection().level);
+        passwords = settings.password().map(password -> new PasswordCheck(password, System::nanoTime));
+        leniency = new AccessControl.Leniency(() -> takesPlaintext, !settings.requiresPassword());
     }
 
     /**
@@ -66,10 +76,15 @@ public final class NodeSecurity implements Guard, AutoCloseable {
      */
     public static NodeSecurity open(SecuritySettings settings, Path data, long userBytes) throws IOException {
         NodeSecurity security = new NodeSecurity(settings);
-        if (settings.certs().isPresent()) {
-            security.protect(settings.certs().get(), data, userBytes);
-        } else {
+        if (settings.certs().isEmpty()) {
             check(settings, data);
+        }
+        if (settings.checksCalls()) {
+            security.protect(data, userBytes);
+        }
+        if (security.protection() == Protection.PASSWORD) {
+            LOG.warn(
+                    "A password protects this node, but its traffic is not encrypted: whoever can read the network sees the data and the password. See docs/operate/security.md.");
         }
         if (security.protection() == Protection.INSECURE) {
             LOG.warn(
@@ -109,10 +124,14 @@ public final class NodeSecurity implements Guard, AutoCloseable {
         return data.resolve("security-enabled");
     }
 
-    private void protect(Path folder, Path data, long userBytes) throws IOException {
+    private void protect(Path data, long userBytes) throws IOException {
         Revocations revoked = revocationsIn(data, register);
-        NodeCertificates own = new NodeCertificates(folder, revoked::refuses);
-        String cluster = own.name().cluster();
+        if (settings.certs().isPresent()) {
+            NodeCertificates own = new NodeCertificates(settings.certs().get(), revoked::refuses);
+            takesPlaintext = settings.isInsecure() && Files.notExists(markIn(data));
+            certificates = Optional.of(own);
+        }
+        String cluster = certificates.map(own -> own.name().cluster()).orElse("");
         Optional<JwtVerifier> jwt = settings.jwt().isEmpty()
                 ? Optional.empty()
                 : Optional.of(verifier(settings.jwt().get(), cluster));
@@ -128,21 +147,23 @@ public final class NodeSecurity implements Guard, AutoCloseable {
                         register,
                         jwt,
                         settings.jwt().flatMap(SecuritySettings.Jwt::userPrefix).orElse(""),
-                        revoked),
+                        revoked,
+                        passwords),
                 audit,
-                () -> isOpen,
+                leniency,
                 userBytes);
-        isOpen = settings.isInsecure() && Files.notExists(markIn(data));
-        certificates = Optional.of(own);
         control = Optional.of(checks);
-        everySecond(() -> closeIfEnabled(markIn(data)));
+        certificates.ifPresent(own -> {
+            everySecond(() -> closeIfEnabled(markIn(data)));
+            everySecond(revoked::save);
+            everySecond(own::reload);
+        });
         everySecond(checks::tick);
         register.onChange(() -> {
             checks.nextRound();
             timer.execute(logged(checks::recheck));
         });
-        everySecond(revoked::save);
-        everySecond(own::reload);
+        passwords.ifPresent(check -> everySecond(check::reload));
         jwt.ifPresent(verifier -> everySecond(verifier::reload));
     }
 
@@ -166,7 +187,7 @@ public final class NodeSecurity implements Guard, AutoCloseable {
 
     private void closeIfEnabled(Path mark) {
         if (register.known().filter(policy -> policy.message().getEnabled()).isPresent() && Files.notExists(mark)) {
-            isOpen = false;
+            takesPlaintext = false;
             try {
                 new DurableFile(mark, 1).write(new byte[0]);
             } catch (IOException e) {
@@ -184,11 +205,21 @@ public final class NodeSecurity implements Guard, AutoCloseable {
     /**
      * Authenticates a client of any protocol, or refuses with a {@link DeniedException}.
      *
-     * @param authorization {@code Bearer TOKEN}; without it, the certificate of the connection counts
+     * @param authorization the header of that name; without it, the certificate of the connection counts
      */
     public Principal login(OpenConnection connection, @Nullable String authorization) {
         return control.<Principal>map(checks -> checks.login(connection, authorization))
                 .orElse(Principal.ANONYMOUS);
+    }
+
+    /** Whether a client can log in by a token or a password. */
+    public boolean checksCalls() {
+        return control.isPresent();
+    }
+
+    /** Whether a client may read the metrics. They need credentials only if the node has a password. */
+    public boolean admitsToMetrics(OpenConnection connection, @Nullable String authorization) {
+        return !settings.requiresPassword() || control.orElseThrow().admits(connection, authorization);
     }
 
     /** Lets this node and others work for each other's clients. */
@@ -256,14 +287,33 @@ public final class NodeSecurity implements Guard, AutoCloseable {
     public NettyChannelBuilder secure(NettyChannelBuilder builder) {
         certificates.ifPresentOrElse(
                 own -> InternalNettyChannelBuilder.setProtocolNegotiatorFactory(
-                        builder, () -> new PeerNegotiator(own, () -> isOpen)),
+                        builder, () -> new PeerNegotiator(own, () -> takesPlaintext)),
                 builder::usePlaintext);
+        passwords.ifPresent(check -> builder.intercept(sending(check)));
         return builder;
+    }
+
+    private ClientInterceptor sending(PasswordCheck check) {
+        return new ClientInterceptor() {
+            @Override
+            public <Q, R> ClientCall<Q, R> interceptCall(
+                    MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+                return new ForwardingClientCall.SimpleForwardingClientCall<>(next.newCall(method, options)) {
+                    @Override
+                    public void start(Listener<R> listener, Metadata headers) {
+                        if (takesPlaintext) {
+                            headers.put(Authenticator.HEADER, check.header());
+                        }
+                        super.start(listener, headers);
+                    }
+                };
+            }
+        };
     }
 
     @Override
     public BindableService service() {
-        return new SecurityGrpcService(register, certificates, authority, this::protection, settings.jwtNamesAnyUser());
+        return new SecurityGrpcService(register, certificates, authority, this::protection, settings);
     }
 
     @Override
@@ -272,7 +322,10 @@ public final class NodeSecurity implements Guard, AutoCloseable {
     }
 
     public Protection protection() {
-        return !isOpen ? Protection.ENFORCED : settings.isInsecure() ? Protection.INSECURE : Protection.LOOPBACK;
+        if (!leniency.isOpen()) {
+            return takesPlaintext ? Protection.PASSWORD : Protection.ENFORCED;
+        }
+        return settings.isInsecure() ? Protection.INSECURE : Protection.LOOPBACK;
     }
 
     @Override

@@ -6,7 +6,7 @@ import io.dotkv.security.policy.PolicyRegister;
 import io.dotkv.tls.DeniedException;
 import org.jspecify.annotations.Nullable;
 
-/** The vouchers of a node with certificates. */
+/** The vouchers of a node with certificates or a password. */
 record PolicyVouchers(AccessControl control, PolicyRegister register) implements Vouchers {
 
     @Override
@@ -23,7 +23,7 @@ record PolicyVouchers(AccessControl control, PolicyRegister register) implements
         if (caller.kind() == Caller.Kind.ANONYMOUS) {
             return control.isExempt(caller) ? Voucher.ANONYMOUS : null;
         }
-        return new Voucher(caller.user().getName(), caller.kind() == Caller.Kind.NODE, revision());
+        return new Voucher(caller.user().getName(), caller.isUnrestricted(), revision());
     }
 
     /** While security is not enforced, a peer without credentials can call. It cannot speak for a user. */
@@ -31,7 +31,7 @@ record PolicyVouchers(AccessControl control, PolicyRegister register) implements
     public @Nullable Principal admit(Principal peer, Voucher voucher) {
         if (voucher.name().isEmpty()) {
             return control.isExempt(Caller.ANONYMOUS) ? new Login(control, () -> Caller.ANONYMOUS) : null;
-        } else if (Login.callerOf(peer).kind() != Caller.Kind.NODE || revision() < voucher.policyRevision()) {
+        } else if (!Login.callerOf(peer).isUnrestricted() || revision() < voucher.policyRevision()) {
             return null;
         }
         try {

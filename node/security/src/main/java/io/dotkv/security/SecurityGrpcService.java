@@ -3,12 +3,14 @@ package io.dotkv.security;
 import static io.dotkv.tls.DeniedException.require;
 
 import com.google.common.base.Throwables;
+import com.google.common.collect.Iterables;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.util.Timestamps;
 import com.google.rpc.Code;
 import com.google.rpc.Status;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.net.CertificateName;
+import io.dotkv.proto.security.v1.Change;
 import io.dotkv.proto.security.v1.ExportPolicyRequest;
 import io.dotkv.proto.security.v1.ExportPolicyResponse;
 import io.dotkv.proto.security.v1.GetPolicyRequest;
@@ -59,18 +61,20 @@ final class SecurityGrpcService extends SecurityServiceGrpc.SecurityServiceImplB
     private final Optional<CertificateAuthority> authority;
     private final Supplier<Protection> protection;
     private final boolean jwtNamesAnyUser;
+    private final boolean hasUsers;
 
     SecurityGrpcService(
             PolicyRegister register,
             Optional<NodeCertificates> certificates,
             Optional<CertificateAuthority> authority,
             Supplier<Protection> protection,
-            boolean jwtNamesAnyUser) {
+            SecuritySettings settings) {
         this.register = register;
         this.certificates = certificates;
         this.authority = authority;
         this.protection = protection;
-        this.jwtNamesAnyUser = jwtNamesAnyUser;
+        this.jwtNamesAnyUser = settings.jwtNamesAnyUser();
+        this.hasUsers = settings.checksCalls();
     }
 
     @Override
@@ -121,7 +125,10 @@ final class SecurityGrpcService extends SecurityServiceGrpc.SecurityServiceImplB
     @Override
     public void updatePolicy(UpdatePolicyRequest request, StreamObserver<UpdatePolicyResponse> out) {
         answer(out, () -> {
-            require(certificates.isPresent(), "this node runs without --certs, and so without users");
+            require(hasUsers, "this node runs without --certs and --password-file, and so without users");
+            require(
+                    certificates.isPresent() || Iterables.all(request.getChangesList(), SecurityGrpcService::isOfUsers),
+                    "that needs a node that runs with --certs");
             // An open node lets strangers call this rpc. They must not leave a user behind.
             Login.callerOf(Login.KEY.get()).require(AccessLevel.ADMIN, null);
             if (request.getChangesList().stream()
@@ -141,10 +148,18 @@ final class SecurityGrpcService extends SecurityServiceGrpc.SecurityServiceImplB
         });
     }
 
+    private static boolean isOfUsers(Change change) {
+        return switch (change.getKindCase()) {
+            case ENABLE, REVOKE_CERTIFICATE, REVOKE_ISSUED_CERTIFICATE -> false;
+            default -> true;
+        };
+    }
+
     /** Nodes that refuse each other cannot agree to take a revocation back. */
     private Policy changed(AccessPolicy before, UpdatePolicyRequest request) {
         Policy after = PolicyChanges.apply(before.message(), request.getChangesList(), System.currentTimeMillis());
-        CertificateChain issuers = certificates.orElseThrow().chain().issuers();
+        CertificateChain issuers =
+                certificates.map(own -> own.chain().issuers()).orElse(CertificateChain.NONE);
         require(
                 request.getForce()
                         || before.revocations().refuses(issuers)

@@ -8,8 +8,9 @@ import java.util.Optional;
 /**
  * How a process is protected.
  *
- * @param certs the folder of its certificates; without one, calls are not checked
- * @param isInsecure whether everybody may do everything; with certificates, until the cluster enables security
+ * @param certs the folder of its certificates; without them and a password, calls are not checked
+ * @param isInsecure whether calls need no TLS and no user; with certificates, until the cluster enables security
+ * @param password the secret with which a caller may do everything
  * @param authority the folder of the authority that issues certificates for join tokens
  * @param jwt which JWTs are accepted
  * @param health who may call the gRPC health service
@@ -21,6 +22,7 @@ import java.util.Optional;
 public record SecuritySettings(
         Optional<Path> certs,
         boolean isInsecure,
+        Optional<Password> password,
         Optional<Path> authority,
         Optional<Jwt> jwt,
         Audience health,
@@ -36,6 +38,20 @@ public record SecuritySettings(
      * @param userPrefix goes before the subject to name the user
      */
     public record Jwt(Path keys, String issuer, Optional<String> audience, Optional<String> userPrefix) {}
+
+    /**
+     * The passwords of a node.
+     *
+     * @param first those at the start
+     * @param file is read again when it changes
+     * @param isOptional whether callers without credentials may still do everything
+     */
+    public record Password(List<String> first, Optional<Path> file, boolean isOptional) {
+        @Override
+        public String toString() {
+            return "a password";
+        }
+    }
 
     /** Who may call a standard service. */
     public enum Audience {
@@ -53,6 +69,15 @@ public record SecuritySettings(
         public String toString() {
             return name().toLowerCase(Locale.ROOT);
         }
+    }
+
+    boolean checksCalls() {
+        return certs.isPresent() || password.isPresent();
+    }
+
+    /** Whether a caller without credentials is refused also where TLS is not required. */
+    public boolean requiresPassword() {
+        return password.isPresent() && !password.get().isOptional;
     }
 
     /** Whether nobody has chosen how the subjects of JWTs are kept apart from other users. */

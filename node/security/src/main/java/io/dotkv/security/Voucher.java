@@ -5,7 +5,7 @@ package io.dotkv.security;
  * a node.
  *
  * @param name of the user; empty for a client without credentials
- * @param isNode whether the name is that of a node, whose certificate the client has
+ * @param isNode whether the client has the password, or the certificate of the node with this name
  * @param policyRevision of the policy under which the client was checked
  */
 public record Voucher(String name, boolean isNode, long policyRevision) {

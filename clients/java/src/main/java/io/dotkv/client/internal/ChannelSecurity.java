@@ -2,6 +2,7 @@ package io.dotkv.client.internal;
 
 import io.dotkv.client.call.Credentials;
 import io.dotkv.net.CertificateFolder;
+import io.dotkv.net.Passwords;
 import io.dotkv.net.PemReader;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.InternalNettyChannelBuilder;
@@ -40,21 +41,37 @@ public final class ChannelSecurity {
 
     /** Reads the files of the credentials. */
     static ChannelSecurity of(Credentials credentials) throws IOException {
+        Renewable<String> header = headerOf(credentials);
         if (!credentials.hasTls()) {
-            return NONE;
-        }
-        Path file = credentials.tokenFile().orElse(null);
-        Renewable<String> token =
-                Renewable.fixed(file == null ? credentials.token().orElse("") : tokenIn(file));
-        // A pipe can be read only once.
-        if (file != null && Files.isRegularFile(file)) {
-            token = new Renewable<>(token.recent(), former -> tokenIn(file));
-        }
-        if (credentials.folder().isPresent()) {
-            return following(credentials.folder().get(), token);
+            return header.recent().isEmpty()
+                    ? NONE
+                    : new ChannelSecurity(
+                            builder -> builder.usePlaintext().intercept(new CredentialsInUse(null, header)));
+        } else if (credentials.folder().isPresent()) {
+            return following(credentials.folder().get(), header);
         }
         CertificateFolder trust = new CertificateFolder(credentials.authorities(), List.of(), Optional.empty());
-        return of(Renewable.fixed(new ClientTls("", contextOf(trust))), token);
+        return of(Renewable.fixed(new ClientTls("", contextOf(trust))), header);
+    }
+
+    /** The header {@code authorization}; empty for none. */
+    private static Renewable<String> headerOf(Credentials credentials) throws IOException {
+        Path file = credentials.tokenFile().or(credentials::passwordFile).orElse(null);
+        if (file == null) {
+            return Renewable.fixed(credentials
+                    .password()
+                    .map(Passwords::header)
+                    .orElse(bearer(credentials.token().orElse(""))));
+        }
+        Renewable.Renewal<String> read = former -> credentials.tokenFile().isPresent()
+                ? bearer(tokenIn(file))
+                : Passwords.header(Passwords.in(file).get(0));
+        // A pipe can be read only once.
+        return Files.isRegularFile(file) ? new Renewable<>(read.after(""), read) : Renewable.fixed(read.after(""));
+    }
+
+    private static String bearer(String token) {
+        return token.isEmpty() ? "" : "Bearer " + token;
     }
 
     private static SslContext contextOf(CertificateFolder files) throws IOException {
@@ -76,15 +93,19 @@ public final class ChannelSecurity {
     /** With TLS, and with a token unless that is empty. */
     public static ChannelSecurity of(CertificateFolder files, String token) throws IOException {
 
-        return of(Renewable.fixed(new ClientTls("", contextOf(files))), Renewable.fixed(token));
+        return of(Renewable.fixed(new ClientTls("", contextOf(files))), Renewable.fixed(bearer(token)));
     }
 
-    /** The same with a folder of certificates, which is read again for each connection. */
-    public static ChannelSecurity following(Path folder, Renewable<String> token) throws IOException {
+    /**
+     * With a folder of certificates, which is read again for each connection.
+     *
+     * @param header the header {@code authorization}; empty for none
+     */
+    public static ChannelSecurity following(Path folder, Renewable<String> header) throws IOException {
         // A key may come through a pipe, which can be read only once.
         Path key = folder.resolve(CertificateFolder.KEY);
         if (Files.exists(key) && !Files.isRegularFile(key)) {
-            return of(Renewable.fixed(new ClientTls("", contextOf(CertificateFolder.read(folder)))), token);
+            return of(Renewable.fixed(new ClientTls("", contextOf(CertificateFolder.read(folder)))), header);
         }
         return of(
                 new Renewable<>(
@@ -92,12 +113,12 @@ public final class ChannelSecurity {
                         former -> former.texts().equals(CertificateFolder.texts(folder))
                                 ? former
                                 : ClientTls.read(folder)),
-                token);
+                header);
     }
 
-    private static ChannelSecurity of(Renewable<ClientTls> tls, Renewable<String> token) {
+    private static ChannelSecurity of(Renewable<ClientTls> tls, Renewable<String> header) {
         return new ChannelSecurity(builder -> {
-            CredentialsInUse inUse = new CredentialsInUse(tls, token);
+            CredentialsInUse inUse = new CredentialsInUse(tls, header);
             InternalNettyChannelBuilder.setProtocolNegotiatorFactory(builder, () -> inUse);
             return builder.intercept(inUse);
         });

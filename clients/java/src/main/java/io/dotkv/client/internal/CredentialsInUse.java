@@ -20,24 +20,26 @@ import io.grpc.protobuf.StatusProto;
 import io.netty.channel.ChannelHandler;
 import io.netty.util.AsciiString;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Gives each connection of one channel the newest certificates, and each call the newest token. A call that is refused
- * for credentials which have been renewed since fails with {@code UNAVAILABLE}, so that every command retries it as it
- * does after a broken connection. Any thread.
+ * Gives each connection of one channel the newest certificates, and each call the newest token or password. A call that
+ * is refused for credentials which have been renewed since fails with {@code UNAVAILABLE}, so that every command
+ * retries it as it does after a broken connection. Any thread.
  */
 final class CredentialsInUse implements ClientInterceptor, InternalProtocolNegotiator.ProtocolNegotiator {
     private static final Metadata.Key<String> HEADER =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
-    private final Renewable<ClientTls> tls;
-    private final Renewable<String> token;
-    private volatile ClientTls connected;
+    private final @Nullable Renewable<ClientTls> tls;
+    private final Renewable<String> header;
+    private volatile @Nullable ClientTls connected;
 
-    CredentialsInUse(Renewable<ClientTls> tls, Renewable<String> token) {
+    /** @param tls null for a channel without TLS, which uses only the interceptor */
+    CredentialsInUse(@Nullable Renewable<ClientTls> tls, Renewable<String> header) {
         this.tls = tls;
-        this.token = token;
-        connected = tls.recent();
+        this.header = header;
+        connected = tls == null ? null : tls.recent();
     }
 
     @Override
@@ -47,7 +49,7 @@ final class CredentialsInUse implements ClientInterceptor, InternalProtocolNegot
 
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler http2) {
-        ClientTls newest = tls.newest();
+        ClientTls newest = Objects.requireNonNull(tls).newest();
         connected = newest;
         return InternalProtocolNegotiators.tls(newest.context(), null, null).newHandler(http2);
     }
@@ -58,8 +60,8 @@ final class CredentialsInUse implements ClientInterceptor, InternalProtocolNegot
             @Override
             public void start(Listener<R> listener, Metadata headers) {
                 RefusalListener<R> refusals = new RefusalListener<>(listener);
-                if (!refusals.sentToken.isEmpty()) {
-                    headers.put(HEADER, "Bearer " + refusals.sentToken);
+                if (!refusals.sentHeader.isEmpty()) {
+                    headers.put(HEADER, refusals.sentHeader);
                 }
                 super.start(refusals, headers);
             }
@@ -72,8 +74,8 @@ final class CredentialsInUse implements ClientInterceptor, InternalProtocolNegot
     }
 
     private final class RefusalListener<R> extends SimpleForwardingClientCallListener<R> {
-        private final String sentToken = token.recent();
-        private final ClientTls sentCertificates = connected;
+        private final String sentHeader = header.recent();
+        private final @Nullable ClientTls sentCertificates = connected;
 
         RefusalListener(ClientCall.Listener<R> listener) {
             super(listener);
@@ -97,8 +99,8 @@ final class CredentialsInUse implements ClientInterceptor, InternalProtocolNegot
                     FailureDetails.of(refusal).info().map(ErrorInfo::getReason).orElse("");
             // Only for these reasons does the node ask for a new connection.
             return reason.startsWith("CERTIFICATE_")
-                    ? !tls.newest().equals(sentCertificates)
-                    : !token.newest().equals(sentToken);
+                    ? tls != null && !tls.newest().equals(sentCertificates)
+                    : !header.newest().equals(sentHeader);
         }
     }
 }

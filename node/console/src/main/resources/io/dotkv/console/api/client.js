@@ -8,6 +8,12 @@ const TIMEOUT_MILLIS = 15_000;
 /** A watch has a heartbeat every 5 s. */
 const SILENCE_MILLIS = 12_000;
 
+/** A password can have characters that a header cannot. */
+function authorizationOf(/** @type {string} */ secret) {
+  if (/^[!-~]+$/.test(secret)) return `Bearer ${secret}`;
+  return `Basic ${btoa(String.fromCharCode(...new TextEncoder().encode(`default:${secret}`)))}`;
+}
+
 export const token = {
   get: () => sessionStorage.getItem(TOKEN),
   set: (/** @type {string} */ secret) => sessionStorage.setItem(TOKEN, secret),
@@ -118,7 +124,7 @@ async function send(method, url, body, signal) {
   const headers = new Headers(body ? { "Content-Type": "application/json" } : {});
   // Behind a proxy, the node cannot tell its own page by the header Origin.
   headers.set("Dotkv-Same-Origin", "1");
-  if (token.get()) headers.set("Authorization", `Bearer ${token.get()}`);
+  if (token.get()) headers.set("Authorization", authorizationOf(token.get() ?? ""));
   // Relative to the page, which a proxy may serve below a path.
   const response = await fetch(`.${url}`, { method, headers, body, signal, cache: "no-store" });
   if (response.ok) return response;

@@ -17,17 +17,17 @@ export function SignIn({ refusal, retry }) {
       { class: "card stack", onSubmit: submit },
       img({ src: "./console/logo.svg", alt: "", width: 40, height: 40 }),
       h1("Sign in to DotKV"),
-      hint("This cluster needs a token. An admin makes one with ", code("dotkv token create USER"), "."),
+      hint("This cluster needs its password or a token. An admin makes a token with ", code("dotkv token create USER"), "."),
       refusal && note("bad", p({ role: "alert" }, refusal)),
-      field("Token", secret, setSecret, {
+      field("Token or password", secret, setSecret, {
         type: "password",
         required: true,
         autofocus: true,
-        pattern: "\\s*[!-~]+\\s*",
-        title: "A token or a JWT",
+        maxLength: 16384,
+        title: "The password, a token or a JWT",
       }),
       button({ class: "primary" }, "Sign in"),
-      hint("Only this tab keeps the token, until you close it or sign out."),
+      hint("Only this tab keeps it, until you close it or sign out."),
     ),
   );
 }

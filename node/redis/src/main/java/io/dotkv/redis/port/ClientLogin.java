@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Who the client of one connection is. The client is logged in at once if it has a certificate, or if the node needs no
- * credentials. Otherwise it is a <i>stranger</i> until it sends a token. The connection is closed when the credentials
- * become invalid.
+ * credentials. Otherwise it is a <i>stranger</i> until it sends a token or password. The connection is closed when the
+ * credentials become invalid.
  *
  * <p>Threading: the event loop of the connection.
  */
@@ -55,9 +55,11 @@ public final class ClientLogin {
         return validity == null;
     }
 
-    /** Whether the node can check credentials. It has users and tokens only if it runs with certificates of its own. */
+    /**
+     * Whether the node can check credentials. It has users and tokens only if it runs with certificates or a password.
+     */
     public boolean hasPasswords() {
-        return port.security().certificates().isPresent();
+        return port.security().checksCalls();
     }
 
     public String user() {
@@ -97,7 +99,9 @@ public final class ClientLogin {
         }
     }
 
-    /** Logs in with a token or JWT as the password. On a {@link CommandException}, the former login stays. */
+    /**
+     * Logs in with the password of the node, a token or a JWT. On a {@link CommandException}, the former login stays.
+     */
     public void byToken(String user, String token) {
         try {
             Principal found = port.security().login(connection, "Bearer " + token);

@@ -117,6 +117,7 @@ class LongPipelineTest {
                 false,
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
                 Audience.ANYONE,
                 Audience.ANYONE,
                 Optional.empty(),

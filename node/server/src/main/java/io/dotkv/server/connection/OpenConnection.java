@@ -71,7 +71,7 @@ public final class OpenConnection extends ChannelInboundHandlerAdapter {
         return unreadBytes;
     }
 
-    InetAddress address() {
+    public InetAddress address() {
         return from instanceof InetSocketAddress internet ? internet.getAddress() : InetAddress.getLoopbackAddress();
     }
 

@@ -54,7 +54,8 @@ final class MetricsExporters {
             Optional<Push> push,
             String node,
             EventLoops loops,
-            Optional<Supplier<SslContext>> tls)
+            Optional<Supplier<SslContext>> tls,
+            ScrapeCheck check)
             throws IOException {
         SdkMeterProviderBuilder builder = SdkMeterProvider.builder()
                 .setExemplarFilter(ExemplarFilter.alwaysOff())
@@ -72,7 +73,7 @@ final class MetricsExporters {
                     .setOtelScopeLabelsEnabled(false)
                     .build();
             builder.registerMetricReader(reader);
-            MetricsRoute route = new MetricsRoute(Suppliers.memoizeWithExpiration(() -> text(reader), REUSE));
+            MetricsRoute route = new MetricsRoute(Suppliers.memoizeWithExpiration(() -> text(reader), REUSE), check);
             try {
                 server = loops.listen(address.socketAddress(), tls, route.responder(), HttpPort.LIFETIME);
             } catch (IOException e) {

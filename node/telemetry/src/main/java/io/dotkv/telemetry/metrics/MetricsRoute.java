@@ -26,6 +26,7 @@ final class MetricsRoute implements HttpRoute {
     private static final Logger LOG = LoggerFactory.getLogger(MetricsRoute.class);
 
     private final Supplier<byte[]> text;
+    private final ScrapeCheck check;
 
     /** It drops the oldest scrape, as the port does with its connection. */
     private final Executor collector = new ThreadPoolExecutor(
@@ -37,7 +38,8 @@ final class MetricsRoute implements HttpRoute {
             Thread.ofPlatform().daemon().name("dotkv-metrics").factory(),
             new ThreadPoolExecutor.DiscardOldestPolicy());
 
-    MetricsRoute(Supplier<byte[]> text) {
+    MetricsRoute(Supplier<byte[]> text, ScrapeCheck check) {
+        this.check = check;
         this.text = text;
     }
 
@@ -51,6 +53,14 @@ final class MetricsRoute implements HttpRoute {
     public boolean serve(HttpExchange exchange) {
         if (!statusOf(exchange.request()).equals(HttpResponseStatus.OK)) {
             return false;
+        } else if (!check.admits(
+                exchange.connection(), exchange.request().headers().get(HttpHeaderNames.AUTHORIZATION))) {
+            FullHttpResponse refusal = response(
+                    HttpResponseStatus.UNAUTHORIZED,
+                    "The metrics need the password of the node, or a token.\n".getBytes(StandardCharsets.UTF_8));
+            refusal.headers().set(HttpHeaderNames.WWW_AUTHENTICATE, "Bearer");
+            exchange.respond(refusal);
+            return true;
         }
         var _ = CompletableFuture.supplyAsync(text, collector)
                 .whenCompleteAsync(

@@ -58,7 +58,12 @@ public final class NodeMetrics implements AutoCloseable {
      * @param tls with it, the port for Prometheus serves HTTPS; it is asked for each connection
      * @throws IOException when that port cannot be opened
      */
-    public NodeMetrics(MetricsSettings settings, String node, EventLoops loops, Optional<Supplier<SslContext>> tls)
+    public NodeMetrics(
+            MetricsSettings settings,
+            String node,
+            EventLoops loops,
+            Optional<Supplier<SslContext>> tls,
+            ScrapeCheck check)
             throws IOException {
         OtelVariables variables = OtelVariables.ofProcess();
         Optional<MetricsExporters.Push> push = variables
@@ -66,7 +71,7 @@ public final class NodeMetrics implements AutoCloseable {
                 .map(receiver ->
                         new MetricsExporters.Push(receiver, variables.metricInterval(), () -> clusterId.get()));
         exporters = settings.listen().isPresent() || push.isPresent()
-                ? new MetricsExporters(settings.listen(), push, node, loops, tls)
+                ? new MetricsExporters(settings.listen(), push, node, loops, tls, check)
                 : null;
         metrics = new Metrics((exporters == null ? MeterProvider.noop() : exporters.provider()).get("io.dotkv"));
         if (exporters != null) {

@@ -48,7 +48,10 @@ class MetricsServerTest {
     private HttpPort server(Optional<Supplier<SslContext>> tls, Duration lifetime, Supplier<byte[]> text)
             throws IOException {
         return loops.listen(
-                new HostPort("127.0.0.1", 0).socketAddress(), tls, new MetricsRoute(text).responder(), lifetime);
+                new HostPort("127.0.0.1", 0).socketAddress(),
+                tls,
+                new MetricsRoute(text, (_, _) -> true).responder(),
+                lifetime);
     }
 
     private static Socket connect(HttpPort server) throws IOException {
@@ -126,7 +129,8 @@ class MetricsServerTest {
                             Optional.empty(),
                             "n1",
                             loops,
-                            Optional.empty()))
+                            Optional.empty(),
+                            (_, _) -> true))
                     .hasMessageContainingAll("127.0.0.1:" + first.port() + ": Address", "--metrics");
         }
     }

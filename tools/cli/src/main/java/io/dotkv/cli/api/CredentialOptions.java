@@ -3,6 +3,7 @@ package io.dotkv.cli.api;
 import static io.dotkv.cli.api.UsageException.refuse;
 
 import io.dotkv.client.call.Credentials;
+import io.dotkv.net.Passwords;
 import io.dotkv.net.PemReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,14 +33,25 @@ public final class CredentialOptions {
                     "File with a token or JWT, which may be renewed meanwhile; also read from DOTKV_TOKEN_FILE. DOTKV_TOKEN takes the token itself.")
     private @Nullable Path tokenFile;
 
+    @Option(
+            names = "--password-file",
+            paramLabel = "FILE",
+            defaultValue = "${env:DOTKV_PASSWORD_FILE}",
+            description =
+                    "File whose first line is the password of the nodes; also read from DOTKV_PASSWORD_FILE. DOTKV_PASSWORD takes the password itself. A token goes before it.")
+    private @Nullable Path passwordFile;
+
     private @Nullable String token;
+    private @Nullable String password;
 
     /** Credentials of these files, whatever the variables say. */
-    public static CredentialOptions of(@Nullable Path certs, @Nullable Path tokenFile) {
+    public static CredentialOptions of(@Nullable Path certs, @Nullable Path tokenFile, @Nullable Path passwordFile) {
         CredentialOptions credentials = new CredentialOptions();
         credentials.certs = certs;
         credentials.tokenFile = tokenFile;
         credentials.token = tokenFile == null ? "" : null;
+        credentials.passwordFile = passwordFile;
+        credentials.password = passwordFile == null ? "" : null;
         return credentials;
     }
 
@@ -51,7 +63,14 @@ public final class CredentialOptions {
         certs = other.certs;
     }
 
-    public void useTokenOf(CredentialOptions other) {
+    public boolean hasPasswordFile() {
+        return passwordFile != null;
+    }
+
+    /** Takes the token and the password. */
+    public void useSecretsOf(CredentialOptions other) {
+        passwordFile = other.passwordFile;
+        password = other.password;
         tokenFile = other.tokenFile;
         token = other.token;
     }
@@ -76,6 +95,27 @@ public final class CredentialOptions {
         return token;
     }
 
+    /** The password at the start of the command; empty for none. */
+    private String password() {
+        if (password == null) {
+            String variable = System.getenv().getOrDefault("DOTKV_PASSWORD", "");
+            // Not named, since it may be a password that was given by mistake.
+            refuse(
+                    passwordFile != null && Files.notExists(passwordFile),
+                    "--password-file must name a file that exists");
+            try {
+                password = passwordFile != null
+                        ? Passwords.in(passwordFile).getFirst()
+                        : variable.isEmpty()
+                                ? ""
+                                : Passwords.in(variable, "DOTKV_PASSWORD").getFirst();
+            } catch (IOException e) {
+                throw new UsageException((passwordFile == null ? "" : "--password-file: ") + e.getMessage());
+            }
+        }
+        return password;
+    }
+
     private static String tokenIn(Path file) throws IOException {
         String text = checked(PemReader.read(file), file.toString());
         if (text.isEmpty()) {
@@ -98,10 +138,15 @@ public final class CredentialOptions {
                 certs == null && !first.isEmpty(),
                 "a token is sent over TLS only; add --certs with the folder of ca.crt");
         Credentials tls = certs == null ? Credentials.NONE : Credentials.certificates(certs);
-        if (first.isEmpty()) {
+        if (first.isEmpty() && password().isEmpty()) {
             return tls;
         }
         // A pipe can be read only once.
+        if (first.isEmpty()) {
+            return passwordFile != null && Files.isRegularFile(passwordFile)
+                    ? tls.withPasswordFile(passwordFile)
+                    : tls.withPassword(password());
+        }
         return tokenFile != null && Files.isRegularFile(tokenFile)
                 ? tls.withTokenFile(tokenFile)
                 : tls.withToken(first);

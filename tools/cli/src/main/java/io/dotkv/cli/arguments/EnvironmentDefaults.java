@@ -28,6 +28,11 @@ public final class EnvironmentDefaults implements IDefaultValueProvider {
         return null;
     }
 
+    /** A variable that stands for no option; empty if it is not set. */
+    public String variable(String name) {
+        return environment.getOrDefault(name, "");
+    }
+
     /** The variable of an option. */
     public static String variableOf(String option) {
         return "DOTKV_" + option.substring(2).replace('-', '_').toUpperCase(Locale.ROOT);

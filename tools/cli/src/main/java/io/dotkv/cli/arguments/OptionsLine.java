@@ -97,7 +97,7 @@ record OptionsLine(String place, List<Word> words, CommandSpec node) {
         OptionSpec option = node.optionsMap().get(optionIn(head));
         if (option == null) {
             throw refusal("there is no option " + typed
-                    + (typed.matches("DOTKV_(JAVA_OPTS|LOG)|JAVA_\\w+|OTEL_\\w+")
+                    + (typed.matches("DOTKV_(JAVA_OPTS|LOG|PASSWORD)|JAVA_\\w+|OTEL_\\w+")
                             ? "; set it in the environment"
                             : ""));
         }

@@ -109,6 +109,9 @@ public final class ContextCommand extends GroupCommand {
         @Option(names = "--token-file", paramLabel = "FILE", description = "File with a token or JWT.")
         private @Nullable Path tokenFile;
 
+        @Option(names = "--password-file", paramLabel = "FILE", description = "File with the password of the nodes.")
+        private @Nullable Path passwordFile;
+
         @Option(names = "--replace", description = "Replace a context of this name.")
         private boolean replaces;
 
@@ -122,7 +125,12 @@ public final class ContextCommand extends GroupCommand {
             }
             // Not named, since it may be a token that was given by mistake.
             refuse(tokenFile != null && !Files.isRegularFile(tokenFile), "--token-file must name a file that exists");
-            store.write(new NamedContext(name, endpoints(), absolute(certs), absolute(tokenFile)), replaces);
+            refuse(
+                    passwordFile != null && !Files.isRegularFile(passwordFile),
+                    "--password-file must name a file that exists");
+            store.write(
+                    new NamedContext(name, endpoints(), absolute(certs), absolute(tokenFile), absolute(passwordFile)),
+                    replaces);
             changed = name;
             console.out().println("The context " + name + " is stored. \"dotkv context use " + name + "\" selects it.");
         }
@@ -201,9 +209,7 @@ public final class ContextCommand extends GroupCommand {
                             context.name().equals(selected) ? "*" : "",
                             context.name(),
                             context.endpointList(),
-                            context.certs().isEmpty()
-                                    ? "none"
-                                    : context.tokenFile().isEmpty() ? "TLS" : "TLS, token"));
+                            context.credentials()));
                     table.printTo(console.out());
                 }
             }
@@ -240,6 +246,9 @@ public final class ContextCommand extends GroupCommand {
                             .row(
                                     "token file",
                                     context.tokenFile().map(Path::toString).orElse("none"))
+                            .row(
+                                    "password file",
+                                    context.passwordFile().map(Path::toString).orElse("none"))
                             .printTo(console.out());
             }
         }
@@ -270,6 +279,7 @@ public final class ContextCommand extends GroupCommand {
                 context.endpoints().stream().map(Endpoint::toString).toList());
         json.put("certs", context.certs().map(Path::toString).orElse(""));
         json.put("tokenFile", context.tokenFile().map(Path::toString).orElse(""));
+        context.passwordFile().ifPresent(file -> json.put("passwordFile", file.toString()));
         return json;
     }
 }

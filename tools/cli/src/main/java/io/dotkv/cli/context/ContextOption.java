@@ -138,7 +138,8 @@ public final class ContextOption {
         List<String> endpoints =
                 several.map(each -> texts(each.all())).orElseGet(() -> List.of(option.<String>getValue()));
         if (!texts(target.endpoints()).containsAll(endpoints)) {
-            if (target.credentials().hasCerts() && !credentials.hasCerts()) {
+            if ((target.credentials().hasCerts() && !credentials.hasCerts())
+                    || (target.credentials().hasPasswordFile() && !credentials.hasPasswordFile())) {
                 console.say("--endpoint names other nodes than "
                         + target.context().map(name -> "the context " + name).orElse("the shell")
                         + ", whose credentials are not used.");
@@ -146,14 +147,15 @@ public final class ContextOption {
             return;
         }
         boolean hasCerts = isGiven(command, console, "--certs", "DOTKV_CERTS");
-        boolean hasToken = isGiven(command, console, "--token-file", "DOTKV_TOKEN_FILE", "DOTKV_TOKEN");
+        boolean hasSecret = isGiven(command, console, "--token-file", "DOTKV_TOKEN_FILE", "DOTKV_TOKEN")
+                || isGiven(command, console, "--password-file", "DOTKV_PASSWORD_FILE", "DOTKV_PASSWORD");
         if (!hasCerts) {
             credentials.useCertsOf(target.credentials());
         }
-        if (!hasToken) {
-            credentials.useTokenOf(target.credentials());
+        if (!hasSecret) {
+            credentials.useSecretsOf(target.credentials());
         }
-        if (!hasCerts && !hasToken) {
+        if (!hasCerts && !hasSecret) {
             several.ifPresent(each -> target.client().ifPresent(each::share));
         }
         applied = target.context();

@@ -38,6 +38,7 @@ public final class ContextStore {
     private static final String ENDPOINT = "endpoint";
     private static final String CERTS = "certs";
     private static final String TOKEN_FILE = "token-file";
+    private static final String PASSWORD_FILE = "password-file";
     private static final int MAX_BYTES = 1 << 16;
 
     private final Console console;
@@ -99,14 +100,16 @@ public final class ContextStore {
         try {
             Properties settings = new Properties();
             settings.load(new StringReader(text(file)));
-            if (!List.of(ENDPOINT, CERTS, TOKEN_FILE).containsAll(settings.stringPropertyNames())) {
-                throw new IllegalArgumentException("it may only set " + ENDPOINT + ", " + CERTS + " and " + TOKEN_FILE);
+            if (!List.of(ENDPOINT, CERTS, TOKEN_FILE, PASSWORD_FILE).containsAll(settings.stringPropertyNames())) {
+                throw new IllegalArgumentException(
+                        "it may only set " + ENDPOINT + ", " + CERTS + ", " + TOKEN_FILE + " and " + PASSWORD_FILE);
             }
             return new NamedContext(
                     name,
                     Endpoint.parseAll(settings.getProperty(ENDPOINT, "").strip()),
                     Optional.ofNullable(settings.getProperty(CERTS)).map(file::resolveSibling),
-                    Optional.ofNullable(settings.getProperty(TOKEN_FILE)).map(file::resolveSibling));
+                    Optional.ofNullable(settings.getProperty(TOKEN_FILE)).map(file::resolveSibling),
+                    Optional.ofNullable(settings.getProperty(PASSWORD_FILE)).map(file::resolveSibling));
         } catch (IOException | IllegalArgumentException invalid) {
             throw new UsageException("the context " + name + " in " + file + " is invalid: " + invalid.getMessage());
         }
@@ -121,6 +124,7 @@ public final class ContextStore {
         settings.setProperty(ENDPOINT, context.endpointList());
         context.certs().ifPresent(path -> settings.setProperty(CERTS, path.toString()));
         context.tokenFile().ifPresent(path -> settings.setProperty(TOKEN_FILE, path.toString()));
+        context.passwordFile().ifPresent(path -> settings.setProperty(PASSWORD_FILE, path.toString()));
         StringWriter text = new StringWriter();
         settings.store(text, null);
         try {

@@ -75,6 +75,8 @@ public record SecurityStatus(List<String> processes, SortedMap<String, Report> a
         /** TLS and credentials. */
         ENFORCED,
         /** A protection that this library does not know. */
-        UNKNOWN
+        UNKNOWN,
+        /** A password or other credentials, but no TLS. */
+        PASSWORD
     }
 }

@@ -31,7 +31,9 @@ public final class Child {
         long logStart = Files.exists(log) ? Files.size(log) : 0;
         ProcessBuilder builder = new ProcessBuilder(command);
         // Credentials for another cluster.
-        builder.environment().keySet().removeAll(List.of("DOTKV_CERTS", "DOTKV_TOKEN"));
+        builder.environment()
+                .keySet()
+                .removeAll(List.of("DOTKV_CERTS", "DOTKV_TOKEN", "DOTKV_PASSWORD", "DOTKV_PASSWORD_FILE"));
         Process process = builder.redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                 .start();
