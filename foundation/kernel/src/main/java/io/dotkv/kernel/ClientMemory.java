@@ -6,8 +6,9 @@ package io.dotkv.kernel;
  *
  * @param requests what has been announced or read, and is not answered
  * @param replies replies and intermediate results, from before they are made until they have left the memory
+ * @param watchedKeys the keys of {@code WATCH}. An idle client can keep them for ever, so nothing waits for them
  */
-public record ClientMemory(MemoryAccount requests, MemoryAccount replies) {
+public record ClientMemory(MemoryAccount requests, MemoryAccount replies, ByteBudget watchedKeys) {
     /** A message of gRPC or HTTP up to this size needs no reservation. It fits into the first window of its stream. */
     public static final int FREE_MESSAGE_BYTES = 63 << 10;
 
@@ -23,6 +24,6 @@ public record ClientMemory(MemoryAccount requests, MemoryAccount replies) {
     }
 
     public ClientMemory(long requestBytes, long replyBytes) {
-        this(new MemoryAccount(requestBytes), new MemoryAccount(replyBytes));
+        this(new MemoryAccount(requestBytes), new MemoryAccount(replyBytes), new ByteBudget(requestBytes / 4));
     }
 }

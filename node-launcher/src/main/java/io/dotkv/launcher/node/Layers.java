@@ -115,7 +115,8 @@ final class Layers {
         this.heap = new HeapPool(settings.memory().poolBytes());
         this.clientMemory = new ClientMemory(
                 heap.account(settings.memory().clientRequestBytes()),
-                heap.account(settings.memory().clientReplyBytes()));
+                heap.account(settings.memory().clientReplyBytes()),
+                heap.budget(settings.memory().watchedKeyBytes()));
         this.assembly = new NodeAssembly(new NodeAssembly.ProcessPorts(
                 ports.clock(), ports.scheduler(), ports.watches(), ports.planner(), ports::random, fatal, heap));
         ExchangeSettings defaults = ExchangeSettings.defaults();

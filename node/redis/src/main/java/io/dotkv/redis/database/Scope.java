@@ -69,6 +69,14 @@ public record Scope(
                 Bytes.EMPTY);
     }
 
+    /** This scope with only as many keys as a program latches ahead. It latches the others when it uses them. */
+    public Scope latchable() {
+        int most = ProgramPath.MAX_LATCHED_GROUPS;
+        return keys.size() <= most || groups().size() <= most
+                ? this
+                : new Scope(keys.subList(0, most), isSeparable, writes, instantMillis, form, script);
+    }
+
     /** One key of each group, by the group's name. */
     public SortedMap<Bytes, Bytes> groups() {
         SortedMap<Bytes, Bytes> groups = new TreeMap<>();

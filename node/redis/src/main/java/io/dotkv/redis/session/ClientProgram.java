@@ -22,11 +22,19 @@ public record ClientProgram(
         this(database, List.of(request), false, Collections.emptySortedMap());
     }
 
-    /** About how much memory its requests hold. */
+    /** About how much memory a watched key holds, with its version. */
+    public static long watchedBytes(Key key) {
+        return 160L + key.bytes().length();
+    }
+
+    /** About how much memory its requests and watched keys hold. */
     public long sizeBytes() {
         long bytes = 0;
         for (Request request : requests) {
             bytes += request.sizeBytes();
+        }
+        for (Key key : watched.keySet()) {
+            bytes += watchedBytes(key);
         }
         return bytes;
     }

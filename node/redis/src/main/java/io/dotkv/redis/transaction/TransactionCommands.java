@@ -94,6 +94,10 @@ public final class TransactionCommands {
         }
         session.queueing(null);
         WatchedKeys watched = WatchedKeys.of(session).take();
+        return session.caller().guard(() -> exec(session, queue, watched)).whenComplete((_, _) -> watched.release());
+    }
+
+    private static CompletionStage<Reply> exec(Session session, QueuedRequests queue, WatchedKeys watched) {
         CommandException.unless(!queue.isSpoiled(), "EXECABORT Transaction discarded because of previous errors.");
         TransactionRun run = new TransactionRun(session, queue.all(), watched);
         if (queue.lacksRoom()) {

@@ -102,6 +102,10 @@ final class TransactionRun {
         }
         boolean isOneStep = all.stream().allMatch(each -> each.command().onOneKey(each.request()) != null);
         Scope latched = isOneStep && !watched.keys().isEmpty() ? scope : scope.ofTransaction(isOneStep);
+        if (!watched.keys().isEmpty() && !database.isStrict()) {
+            // Without latches, a key could change between its check and the writes.
+            latched = latched.latchable();
+        }
         if (used.isEmpty() && watched.keys().isEmpty()) {
             return database.run(session.caller(), latched, this::runIsolated);
         }

@@ -99,7 +99,11 @@ class LongPipelineTest {
                 new SystemClock(),
                 new SeededRandom(1),
                 new DatabaseSettings(
-                        Consistency.ONE, 1, MIB, new ClientMemory(requests, replies), AgreedSettings.DEFAULT),
+                        Consistency.ONE,
+                        1,
+                        MIB,
+                        new ClientMemory(requests, replies, new ByteBudget(MIB)),
+                        AgreedSettings.DEFAULT),
                 Databases.Listeners.NONE));
         sessions.commands().add(CommandSpec.local("echo", 2, (_, request) -> {
             ran++;

@@ -2,9 +2,12 @@ package io.dotkv.redis.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.kernel.ByteBudget;
 import io.dotkv.redis.SessionClient;
 import io.dotkv.redis.SimulatedRedis;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -42,10 +45,70 @@ class TransactionCommandsTest {
     @Test
     void aFailedWatchLetsNothingCommit() {
         SessionClient client = redis.client();
-        String tooMany = IntStream.range(0, 1_025).mapToObj(at -> " k" + at).collect(Collectors.joining());
-        assertThat(client.call("WATCH" + tooMany)).startsWith("-ERR a client watches at most 1024 keys");
+        String tooMany = IntStream.range(0, 5_000)
+                .mapToObj(at -> " " + "k".repeat(3_900) + at)
+                .collect(Collectors.joining());
+        assertThat(client.call("WATCH" + tooMany)).startsWith("-ERR the watched keys of a client take at most 16 MiB");
         assertThat(client.exec("SET unguarded 1")).startsWith("-EXECABORT");
         assertThat(client.exec("GET unguarded")).isEqualTo("[null]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"many:", "{many}:"})
+    void aClientWatchesMoreKeysThanAProgramLatchesAhead(String prefix) {
+        SessionClient client = redis.client(1, 0);
+        SessionClient writer = redis.client(2, 0);
+        String watch = "WATCH"
+                + IntStream.range(0, 12_000).mapToObj(at -> " " + prefix + at).collect(Collectors.joining());
+        client.expect(watch + " > OK");
+        writer.expect("SET " + prefix + "11999 1 > OK");
+        assertThat(client.exec("INCR " + prefix + "runs")).isEqualTo("null");
+        client.expect(watch + " > OK");
+        assertThat(client.exec("INCR " + prefix + "runs")).isEqualTo("[1]");
+    }
+
+    @Test
+    void theLastOfVeryManyWatchedKeysStaysUnchangedUntilTheCommit() {
+        SessionClient client = redis.client(1, 0);
+        SessionClient writer = redis.client(2, 0);
+        client.expect(
+                "WATCH" + IntStream.range(0, 12_000).mapToObj(at -> " k" + at).collect(Collectors.joining()) + " > OK");
+        Stream.of("MULTI", "APPEND k11999 transaction,").forEach(client::call);
+        AtomicBoolean isChecked = new AtomicBoolean();
+        redis.delayCommands(
+                command -> command.verb().name().equals("append") && !isChecked.getAndSet(true),
+                Duration.ofMillis(300));
+        client.send("EXEC");
+        while (!isChecked.get()) {
+            redis.pass(Duration.ofMillis(10));
+        }
+        writer.call("APPEND k11999 writer");
+        assertThat(client.read()).isEqualTo("[12]");
+        writer.expect("GET k11999 > transaction,writer");
+    }
+
+    @Test
+    void watchedKeysShareTheMemoryOfTheirNodeAndGiveItBack() {
+        SessionClient client = redis.client();
+        ByteBudget budget = client.session().databases().settings().memory().watchedKeys();
+        String many = IntStream.range(0, 1_024).mapToObj(at -> " k" + at).collect(Collectors.joining());
+        budget.add(budget.maxBytes());
+        client.expect("WATCH" + many + " > OK");
+        assertThat(client.call("WATCH further")).startsWith("-ERR the watched keys of all clients take at most");
+        budget.release(budget.maxBytes());
+        assertThat(client.exec("SET unguarded 1")).startsWith("-EXECABORT");
+        assertThat(budget.heldBytes()).isZero();
+
+        for (Runnable end : List.<Runnable>of(
+                () -> client.call("UNWATCH"),
+                () -> client.exec("SET k1 1"),
+                client.session()::reset,
+                client::disconnect)) {
+            client.expect("WATCH further" + many + " > OK");
+            assertThat(budget.heldBytes()).isPositive();
+            end.run();
+            assertThat(budget.heldBytes()).isZero();
+        }
     }
 
     @ParameterizedTest

@@ -221,6 +221,11 @@ public record MemoryPlan(long limit, long heap, long blockCache, long memtables,
         return heap / 16;
     }
 
+    /** Of the heap: the keys that Redis clients watch for their transactions. */
+    public long watchedKeyBytes() {
+        return heap / 32;
+    }
+
     /** Of the heap: the calls that wait on one stream to a peer. The values of all large requests fit. */
     public long unsentCallBytes() {
         return clientRequestBytes() / 2;

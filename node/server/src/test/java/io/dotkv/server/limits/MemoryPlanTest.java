@@ -57,7 +57,8 @@ final class MemoryPlanTest {
 
             assertThat(smallRequests + plan.waitingAnswerBytes() + plan.postponedReadBytes())
                     .isLessThan(plan.poolBytes());
-            assertThat(connections + plan.watchBytes() + subscriptions).isLessThan(plan.poolBytes());
+            assertThat(connections + plan.watchBytes() + plan.watchedKeyBytes() + subscriptions)
+                    .isLessThan(plan.poolBytes());
             assertThat(plan.shardQueueBytes() + 2 * plan.uncommittedBytes() + plan.replicaCallBytes())
                     .isLessThan(plan.poolBytes());
         }
