@@ -8,6 +8,7 @@ import io.dotkv.launcher.RespClient;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -191,7 +192,8 @@ final class ForwardedScriptsTest {
                     """, 1, prefix, channel, writes);
 
             for (int at = 1; at <= writes; at++) {
-                assertThat(((List<?>) subscriber.read()).getLast()).hasToString(prefix + at % 7);
+                assertThat(((List<?>) Objects.requireNonNull(subscriber.read())).getLast())
+                        .hasToString(prefix + at % 7);
                 if (at % 4_000 == 0) {
                     assertThat(((List<?>) subscriber.read()).getLast()).hasToString("own");
                 }

@@ -15,6 +15,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -134,11 +135,12 @@ final class BackupUnderWritesTest {
     private static void assertWhole(RespClient client, String prefix) {
         long sum = 0;
         for (int account = 0; account < ACCOUNTS; account++) {
-            sum += (Long) client.call("INCRBY", prefix + account, 0);
+            sum += Long.parseLong(client.text("INCRBY", prefix + account, 0));
         }
         assertThat(sum).as(prefix).isZero();
         assertThat(Stream.of("waiting", "active")
-                        .flatMap(list -> ((List<?>) client.call("LRANGE", prefix + list, 0, -1)).stream())
+                        .flatMap(list -> ((List<?>) Objects.requireNonNull(client.call("LRANGE", prefix + list, 0, -1)))
+                                .stream())
                         .map(job -> Integer.valueOf(job.toString())))
                 .as(prefix)
                 .containsExactlyInAnyOrderElementsOf(

@@ -162,7 +162,7 @@ public final class SnapshotReader {
                     }
                     return last instanceof PullMessage.End end
                                     && end.full()
-                                    && (isLocal() || pin != 0 ? end.votesLocally() : end.voting())
+                                    && ((isLocal() || pin != 0) ? end.votesLocally() : end.voting())
                                     && end.clock().containsAll(required)
                             ? Result.done(new Snapshot(
                                     replica.node(),

@@ -174,11 +174,11 @@ final class Pins {
                 return state.stale(call.placement(), replica.reading().placement());
             } else if (!replica.reading().votesLocally() || !state.isSource(replica)) {
                 return state.notVoting(each.getKey());
-            } else if (each.getValue().isNone()) {
-                continue;
-            } else if (replica.epochs().gateFor(each.getValue(), own, clock) != EpochAcceptor.Gate.OPEN) {
+            }
+            boolean isElected = !each.getValue().isNone();
+            if (isElected && replica.epochs().gateFor(each.getValue(), own, clock) != EpochAcceptor.Gate.OPEN) {
                 return state.homeMoves();
-            } else if (!replica.hasRecovered(own, clock)) {
+            } else if (isElected && !replica.hasRecovered(own, clock)) {
                 return state.recovers();
             }
         }

@@ -93,7 +93,7 @@ final class UncommittedChanges {
      */
     void changed(Key key, Announcement.Change change) {
         written.add(key);
-        long sizeBytes = CHANGE_BYTES + key.bytes().length();
+        long sizeBytes = (long) CHANGE_BYTES + key.bytes().length();
         if (!staged.hasSpilled()) {
             keep(change, sizeBytes);
             changeBytes += sizeBytes;

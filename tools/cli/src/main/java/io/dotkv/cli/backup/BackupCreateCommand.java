@@ -102,18 +102,16 @@ final class BackupCreateCommand extends ConsoleCommand {
         UsageException.refuse(
                 isIncremental || resumes, "--incremental and --resume need a folder; a stream gets one full backup");
         UsageException.refuse(console.screen().seesAnswers(), "a backup stream is binary: send it to a pipe or file");
-        boolean isComplete = false;
+        Backup backup = null;
         try (BackupProgress progress = new BackupProgress(console);
                 DotKv db = transfer.open()) {
-            Backup backup = transfer.backups(db, progress).create(console.bytes(), options);
-            isComplete = true;
-            progress.close();
-            console.say("the backup stream is complete, with "
-                    + DisplayText.count(backup.size().rows(), "row", "rows") + ".");
+            backup = transfer.backups(db, progress).create(console.bytes(), options);
         } finally {
-            if (!isComplete) {
-                console.say("the backup stream is incomplete, and must be created again.");
-            }
+            console.say(
+                    backup == null
+                            ? "the backup stream is incomplete, and must be created again."
+                            : "the backup stream is complete, with "
+                                    + DisplayText.count(backup.size().rows(), "row", "rows") + ".");
         }
         return ExitCode.OK;
     }
