@@ -53,6 +53,18 @@ public final class ValkeyServer implements AutoCloseable {
         return server;
     }
 
+    /** What {@code valkey-cli --rdb} gets from a server on loopback. */
+    public static byte[] download(int port, Path file) throws IOException {
+        Process cli = new ProcessBuilder("valkey-cli", "-p", "" + port, "--rdb", file.toString())
+                .redirectErrorStream(true)
+                .start();
+        String said = new String(cli.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (cli.onExit().join().exitValue() != 0 || said.contains("error")) {
+            throw new AssertionError(said);
+        }
+        return Files.readAllBytes(file);
+    }
+
     private static String versionOf(Path program) {
         try {
             return new String(

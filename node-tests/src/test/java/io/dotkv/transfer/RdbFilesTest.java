@@ -5,10 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
 import io.dotkv.cli.CommandTest;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.testkit.Until;
 import io.dotkv.launcher.RespClient;
+import io.dotkv.launcher.Run;
 import io.dotkv.launcher.node.SharedNode;
 import io.dotkv.redis.ValkeyServer;
 import java.io.ByteArrayOutputStream;
@@ -20,6 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -136,17 +140,100 @@ final class RdbFilesTest extends CommandTest {
         assertThat(expect(6, "dump --format rdb").err())
                 .contains("2 hashes have fields that expire", "--rdb-version 80");
         send(dotkv, "select 1; rpush rdb:strict a b");
-        Files.write(
-                back.resolve("dump.rdb"),
-                expect(0, "dump --format rdb --rdb-version 80").bytes().toByteArray());
+        List<byte[]> files = exports();
         send(dotkv, "del rdb:strict; function delete rdb");
-        try (ValkeyServer server = ValkeyServer.start(back);
-                RespClient valkey = server.client()) {
-            assertThat(contentOf(valkey)).isEqualTo(expected);
-            assertThat(valkey.call("fcall", "rdb_one", 0)).isEqualTo(1L);
-            valkey.call("select", 1);
-            assertThat(valkey.call("lrange", "rdb:strict", 0, -1)).isEqualTo(List.of("a", "b"));
+        assertThat(new String(files.getLast(), 0, 9, UTF_8)).isEqualTo("VALKEY080");
+        for (byte[] file : files) {
+            Files.write(back.resolve("dump.rdb"), file);
+            try (ValkeyServer server = ValkeyServer.start(back);
+                    RespClient valkey = server.client()) {
+                assertThat(contentOf(valkey)).isEqualTo(expected);
+                assertThat(valkey.call("fcall", "rdb_one", 0)).isEqualTo(1L);
+                valkey.call("select", 1);
+                assertThat(valkey.call("lrange", "rdb:strict", 0, -1)).isEqualTo(List.of("a", "b"));
+            }
         }
+    }
+
+    /** The files of a dump with and without an instant, and of {@code SYNC}. */
+    private List<byte[]> exports() throws IOException {
+        Run ofInstant = expect(0, "dump --format rdb --rdb-version 80");
+        assertThat(ofInstant.err()).doesNotContain("different moments");
+        return List.of(
+                ofInstant.bytes().toByteArray(),
+                expect(0, "dump --format rdb --rdb-version 80 --no-instant")
+                        .bytes()
+                        .toByteArray(),
+                download());
+    }
+
+    private byte[] download() throws IOException {
+        return ValkeyServer.download(dotkv.socket().getPort(), folder.resolve("downloaded.rdb"));
+    }
+
+    @Test
+    void noFileHasHalfOfATransaction() throws IOException {
+        AtomicBoolean isBusy = new AtomicBoolean(true);
+        CompletableFuture<Void> transfers = CompletableFuture.runAsync(
+                () -> {
+                    try (RespClient client = SharedNode.redis()) {
+                        for (int at = 0; isBusy.get(); at++) {
+                            send(client, "multi; decr account" + at % 97 + "; incr account" + at % 89 + "; exec");
+                        }
+                    }
+                },
+                task -> new Thread(task).start());
+        Until.isTrue("all accounts exist", () -> Long.valueOf(1).equals(dotkv.call("exists", "account96")));
+        List<byte[]> files;
+        try {
+            files = List.of(expect(0, "dump --format rdb").bytes().toByteArray(), download());
+        } finally {
+            isBusy.set(false);
+            transfers.join();
+        }
+        for (byte[] file : files) {
+            Files.write(folder.resolve("dump.rdb"), file);
+            try (ValkeyServer server = ValkeyServer.start(folder);
+                    RespClient valkey = server.client()) {
+                assertThat(IntStream.range(0, 97)
+                                .mapToLong(at -> Long.parseLong(valkey.text("get", "account" + at)))
+                                .sum())
+                        .isZero();
+            }
+        }
+    }
+
+    @Test
+    void largeKeysKeepTheirOrderTheirPagesAndTheirExpiries() throws IOException {
+        for (int round = 0; round < 6; round++) {
+            dotkv.call("lpush", "wide", "w".repeat(900_000) + round, round);
+        }
+        dotkv.call("set", "paged", "0123456789".repeat(300_000));
+        send(dotkv, """
+                setrange paged 1500001 changed; setbit sparse 160000001 1; setbit sparse 3 1; setbit small 100 1
+                hset fields MANY a 1 b 2; pexpireat fields 4102444800123; hset fields n 5; hincrby fields n 2
+                hpexpireat fields 4102444800999 fields 1 b; hdel fields 2098; pexpireat paged 4102444800123
+                sadd persisted MANY; expire persisted 100; persist persisted; rpush gone MANY; del gone
+                """);
+        Map<String, Object> expected = contentOf(dotkv);
+        Path back = Files.createDirectory(folder.resolve("back"));
+        for (byte[] file : exports()) {
+            Files.write(back.resolve("dump.rdb"), file);
+            try (ValkeyServer server = ValkeyServer.start(back);
+                    RespClient valkey = server.client()) {
+                Map<String, Object> loaded = contentOf(valkey);
+                assertThat(Maps.difference(loaded, expected).entriesDiffering().keySet())
+                        .isEmpty();
+                assertThat(loaded.keySet()).isEqualTo(expected.keySet());
+            }
+        }
+    }
+
+    @Test
+    void aReplicaIsRefusedAndAFileWithoutExpiringFieldsSuitsRedis() throws IOException {
+        assertThat(dotkv.text("replconf", "listening-port", 6380)).contains("ERR unknown command 'replconf'");
+        assertThat(dotkv.text("sync")).contains("ERR unknown command 'sync'", "dotkv watch");
+        assertThat(new String(download(), 0, 9, UTF_8)).isEqualTo("REDIS0011");
     }
 
     private String file(String name, byte[]... parts) throws IOException {
@@ -204,7 +291,8 @@ final class RdbFilesTest extends CommandTest {
 
     private byte[] snapshotOfTwoKeys() {
         send(dotkv, "mset a 1 b 2");
-        byte[] whole = expect(0, "dump --format rdb --database 0").bytes().toByteArray();
+        byte[] whole =
+                expect(0, "dump --format rdb --database 0 --no-instant").bytes().toByteArray();
         SharedNode.deleteAll();
         return whole;
     }

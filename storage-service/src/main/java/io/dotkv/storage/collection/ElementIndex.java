@@ -258,7 +258,7 @@ final class ElementIndex {
             rows.put(places.row(key), STAGED);
         }
         Bytes digest = keys.digestIn(key);
-        if (before == null || (!header.hasSubtotals && FieldExpiry.millisOf(keys.kind(), undeleted(after)) != 0)) {
+        if (before == null || (!header.hasSubtotals && ElementLeaves.expiryOfRow(keys.kind(), undeleted(after)) != 0)) {
             recount();
         } else if (!before.hasLeavesOf(after)
                 && (header.countedUpTo == null || digest.compareTo(header.countedUpTo) <= 0)) {
@@ -393,7 +393,7 @@ final class ElementIndex {
         if (keys.kind().isOrdered()) {
             return ElementLeaves.element(keys.kind(), leaves).order();
         }
-        long millis = header.hasSubtotals ? FieldExpiry.millisOf(keys.kind(), leaves) : 0;
+        long millis = header.hasSubtotals ? ElementLeaves.expiryOfRow(keys.kind(), leaves) : 0;
         return millis == 0 ? null : FieldExpiry.orderOf(millis, digest);
     }
 

@@ -138,7 +138,7 @@ final class LargeCollection implements AutoCloseable {
     }
 
     private long expiryOf(Row field) {
-        return FieldExpiry.millisOf(kind, index.undeleted(field));
+        return ElementLeaves.expiryOfRow(kind, index.undeleted(field));
     }
 
     private static Range expiring(long afterMillis, long lastMillis) {
@@ -207,7 +207,7 @@ final class LargeCollection implements AutoCloseable {
     /** The elements by digest (the hash of the name), beginning at {@code from} and without those in {@code hidden}. */
     Iterator<Found> byDigest(Bytes from, Set<Bytes> hidden) {
         return byDigest(
-                from, hidden, (digest, leaves) -> new Found(digest, () -> FieldExpiry.elementOfRow(kind, leaves)));
+                from, hidden, (digest, leaves) -> new Found(digest, () -> ElementLeaves.elementOfRow(kind, leaves)));
     }
 
     /** The live leaves of each element. */

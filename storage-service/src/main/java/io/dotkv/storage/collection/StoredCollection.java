@@ -108,7 +108,7 @@ final class StoredCollection {
         if (leaves.isEmpty()) {
             return null;
         }
-        return leaves.size() == inRow ? FieldExpiry.elementOfRow(kind, leaves) : ElementLeaves.element(kind, leaves);
+        return leaves.size() == inRow ? ElementLeaves.elementOfRow(kind, leaves) : ElementLeaves.element(kind, leaves);
     }
 
     /**

@@ -54,7 +54,7 @@ import picocli.CommandLine.Option;
                     + " binary data and expiries are left out, counted and reported.",
             "rdb is a file that Redis and Valkey load, and that import reads. It holds what Redis clients see: all"
                     + " databases with the strict one, expiries, streams with their groups, and functions.",
-            "Pages are read one after the other and are not one consistent snapshot.",
+            "rdb has the Redis commands up to one instant, like a backup, and its keys are in no order. The other formats read one page after the other, and are no snapshot.",
             "In the other formats, strict keys are written only with --strict, without their versions. Load them with --strict."
         },
         exitCodeList = {
@@ -114,6 +114,12 @@ public final class DumpCommand extends ConsoleCommand {
                     "With rdb: 11 for Redis 7.2 and later and for Valkey, which is the default; 80 for Valkey 9, or"
                             + " 12 for Redis 7.4, which also hold the expiries of fields; 10 for Redis 7.0; 9 for Redis 5.")
     private @Nullable Integer rdbVersion;
+
+    @Option(
+            names = "--no-instant",
+            description =
+                    "With rdb: read one page after the other. No command pauses, and only the chosen keys are read, but Redis transactions can be torn.")
+    private boolean hasNoInstant;
 
     @Mixin
     private CsvWriter csv = new CsvWriter();
@@ -203,6 +209,7 @@ public final class DumpCommand extends ConsoleCommand {
     private RdbVersion rdbVersion() {
         boolean isRdb = format == DumpFormat.RDB;
         refuse(rdbVersion != null && !isRdb, "--rdb-version needs --format rdb");
+        refuse(hasNoInstant && !isRdb, "--no-instant needs --format rdb");
         refuse(isRdb && (local || siblings == Siblings.ALL), "--format rdb takes no --local and no --siblings all");
         refuse(isRdb && console.screen().seesAnswers(), "rdb is binary: send it to a file, with > dump.rdb");
         int number = Objects.requireNonNullElse(rdbVersion, RdbVersion.REDIS_7_2.number());
@@ -216,10 +223,13 @@ public final class DumpCommand extends ConsoleCommand {
         try (DotKv db = options.open();
                 RdbDump dump = new RdbDump(db, level.level(), version, console)) {
             dump.begin(database == null && !strict.isGiven() && prefix.text().isEmpty());
+            if (!hasNoInstant && !strict.isGiven()) {
+                dump.beginInstant();
+            }
             if (strict.isGiven()) {
                 dump.writeStrict(0, strictKeys(db));
             } else if (database != null) {
-                dump.write(source(db, database));
+                dump.write(database, prefixIn(database), source(db, database));
             } else {
                 for (int number = 0;
                         number < DatabaseCodec.COUNT && prefixIn(number).size() <= Key.MAX_BYTES;

@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the entries of one node's storage without other nodes, and so decodes its rows as a node would. */
 record LocalScan(DotKv db, Endpoint node, Bytes prefix, int pageSize) {
@@ -55,6 +56,11 @@ record LocalScan(DotKv db, Endpoint node, Bytes prefix, int pageSize) {
     }
 
     DumpEntry entry(Bytes key, Row row) {
+        return entry(key, row, node);
+    }
+
+    /** @param source the node that an error names */
+    static DumpEntry entry(Bytes key, Row row, @Nullable Endpoint source) {
         List<Leaf> small = row.leaves().stream()
                 .filter(leaf -> {
                     Kind kind = ElementLeaves.kindOf(leaf);
@@ -63,7 +69,7 @@ record LocalScan(DotKv db, Endpoint node, Bytes prefix, int pageSize) {
                             || LargeCollections.heads(row, kind).isEmpty();
                 })
                 .toList();
-        DumpEntry entry = new DumpEntry(key, content(key, small));
+        DumpEntry entry = new DumpEntry(key, content(key, small, source));
         return entry.isOnlyCounter() && small.stream().anyMatch(PlainLeaves::isIncrement) ? entry.incremented() : entry;
     }
 
@@ -77,6 +83,10 @@ record LocalScan(DotKv db, Endpoint node, Bytes prefix, int pageSize) {
     }
 
     Content<Bytes> content(Bytes key, List<Leaf> leaves) {
+        return content(key, leaves, node);
+    }
+
+    private static Content<Bytes> content(Bytes key, List<Leaf> leaves, @Nullable Endpoint source) {
         try {
             return content(io.dotkv.kernel.types.Content.of(leaves));
         } catch (MalformedException unknownType) {
@@ -85,7 +95,7 @@ record LocalScan(DotKv db, Endpoint node, Bytes prefix, int pageSize) {
                             + unknownType.getMessage(),
                     ErrorCode.FAILED_PRECONDITION,
                     "UNKNOWN_TYPE",
-                    node);
+                    source);
         }
     }
 

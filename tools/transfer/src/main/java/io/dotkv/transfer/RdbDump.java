@@ -9,7 +9,10 @@ import io.dotkv.cli.format.PageCursor;
 import io.dotkv.cli.format.Progress;
 import io.dotkv.cli.format.TypeNames;
 import io.dotkv.client.DotKv;
+import io.dotkv.client.admin.backup.BackupListener;
+import io.dotkv.client.admin.backup.RowsOfInstant;
 import io.dotkv.client.call.Consistency;
+import io.dotkv.client.call.DotKvException;
 import io.dotkv.client.call.ErrorCode;
 import io.dotkv.client.call.RefusedException;
 import io.dotkv.client.data.Bytes;
@@ -19,18 +22,28 @@ import io.dotkv.commands.CommandException;
 import io.dotkv.commands.rdb.RdbFileWriter;
 import io.dotkv.commands.rdb.RdbItem;
 import io.dotkv.commands.rdb.RdbVersion;
+import io.dotkv.commands.rdb.SavedKeys;
 import io.dotkv.commands.verbs.MemoryValue;
+import io.dotkv.kernel.DatabaseKeys;
+import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Writes a dump in RDB, the snapshot format of Redis, and tells the user what the file lacks. One thread. */
 final class RdbDump implements AutoCloseable {
 
     private static final int SHOWN = 10;
+
+    /** It outlasts a takeover. */
+    private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private final DotKv db;
     private final RedisView view;
@@ -39,6 +52,11 @@ final class RdbDump implements AutoCloseable {
     private final RdbFileWriter file;
     private final Console console;
     private final List<String> missing = new ArrayList<>();
+
+    /** By the number of a database, the prefix of the stored keys that are wanted of the instant. */
+    private final Map<Integer, io.dotkv.kernel.Bytes> prefixes = new HashMap<>();
+
+    private @Nullable RowsOfInstant instant;
     private long keys;
     private long conflicts;
     private long incomplete;
@@ -80,6 +98,32 @@ final class RdbDump implements AutoCloseable {
     }
 
     /**
+     * Has the ordinary keys read at one instant, if the cluster and the user's role allow that. Otherwise it says why
+     * not.
+     */
+    void beginInstant() {
+        BackupListener listener = new BackupListener() {
+            @Override
+            public void withoutInstant(String why) {
+                progress.say("the keys are read at different moments, so a transaction can be torn: " + why + ".");
+            }
+        };
+        try {
+            instant = db.admin()
+                    .backups()
+                    .withPatience(PATIENCE)
+                    .withListener(listener)
+                    .beginInstant()
+                    .orElse(null);
+        } catch (DotKvException failure) {
+            listener.withoutInstant(
+                    failure.code() == ErrorCode.PERMISSION_DENIED
+                            ? "an instant needs the role operate"
+                            : String.valueOf(failure.getMessage()).replaceFirst("\\.$", ""));
+        }
+    }
+
+    /**
      * Writes one database of a dump of all databases. The database in which Redis clients see the strict keys gets
      * those keys. Its ordinary keys, which these clients cannot see, are written only if there are no strict keys,
      * because Redis cannot load a file that has one name twice.
@@ -94,7 +138,7 @@ final class RdbDump implements AutoCloseable {
                 writeStrict(number, strict);
             }
             if (keys == before) {
-                write(ordinary);
+                write(number, prefix, ordinary);
             } else if (Iterators.any(ordinary, page -> !page.isEmpty())) {
                 missing.add("database " + number
                         + " has the strict keys. Its hidden ordinary keys were skipped: dump them with --database "
@@ -116,22 +160,53 @@ final class RdbDump implements AutoCloseable {
         return db.collections(Codec.binary(), Codec.binary()).isHidden(name);
     }
 
-    /** Writes ordinary keys, each into its database. */
-    void write(PageCursor<DumpEntry> scan) throws IOException {
+    /** Writes the ordinary keys of a database. Those of an instant follow at the {@link #finish}, in one pass. */
+    void write(int number, Bytes prefix, PageCursor<DumpEntry> scan) throws IOException {
+        if (instant != null) {
+            prefixes.put(number, RecordCodec.stored(prefix));
+            return;
+        }
         while (scan.hasNext()) {
             List<DumpEntry> page = scan.next().stream()
                     .filter(entry -> !entry.content().isEmpty())
                     .toList();
-            for (DumpEntry entry : page) {
-                conflicts += entry.plainValues().size() > 1 ? 1 : 0;
-                if (!RedisView.showsAll(entry)) {
-                    lacks(
-                            entry.key(),
-                            "was skipped in whole or in part: Redis clients do not see all of its types "
-                                    + TypeNames.of(entry.content().types()));
-                }
-            }
+            page.forEach(this::noteLosses);
             view.read(page, this::write);
+        }
+    }
+
+    private void write(RowsOfInstant rows) throws IOException {
+        try (SavedKeys saved =
+                new SavedKeys(rows.time().toEpochMilli(), TemporaryFile::new, this::isWanted, this::write)) {
+            rows.read(row -> saved.add(new Key(RecordCodec.stored(row.key())), LocalScan.row(row)));
+            saved.finish();
+        }
+    }
+
+    private boolean isWanted(Key stored) {
+        io.dotkv.kernel.Bytes prefix = prefixes.get(DatabaseKeys.databaseOf(stored));
+        return prefix != null && stored.bytes().startsWith(prefix);
+    }
+
+    private void write(SavedKeys.Shown shown) {
+        Bytes key = LocalScan.bytes(shown.stored().bytes());
+        DumpEntry entry = LocalScan.entry(key, shown.live(), null);
+        if (entry.content().isEmpty()) {
+            return;
+        }
+        noteLosses(entry);
+        if (shown.kind() != null && RedisView.isReadable(entry)) {
+            write(key, shown.kind(), shown.expiresMillis(), shown.elements());
+        }
+    }
+
+    private void noteLosses(DumpEntry entry) {
+        conflicts += entry.plainValues().size() > 1 ? 1 : 0;
+        if (!RedisView.showsAll(entry)) {
+            lacks(
+                    entry.key(),
+                    "was skipped in whole or in part: Redis clients do not see all of its types "
+                            + TypeNames.of(entry.content().types()));
         }
     }
 
@@ -144,10 +219,7 @@ final class RdbDump implements AutoCloseable {
                         entry.expiryOfValue(0).map(Instant::toEpochMilli).orElse(0L),
                         io.dotkv.kernel.Bytes.EMPTY);
                 Kind kind = value.kind();
-                long nowMillis = System.currentTimeMillis();
-                Iterable<Element> live = Iterables.filter(
-                        value.elements(),
-                        each -> kind != Kind.HASH || each.expiresMillis() == 0 || each.expiresMillis() > nowMillis);
+                Iterable<Element> live = value.elementsAt(System.currentTimeMillis());
                 if (kind != null && !Iterables.isEmpty(live)) {
                     write(
                             new RdbItem.RdbKey(number, RecordCodec.stored(entry.key()), value.expiresMillis(), kind),
@@ -188,7 +260,10 @@ final class RdbDump implements AutoCloseable {
     }
 
     /** Ends the file, and returns the exit code. */
-    int finish() {
+    int finish() throws IOException {
+        if (instant != null) {
+            write(instant);
+        }
         file.finish();
         console.bytes().flush();
         isFinished = true;
@@ -211,6 +286,9 @@ final class RdbDump implements AutoCloseable {
 
     @Override
     public void close() {
+        if (instant != null) {
+            instant.close();
+        }
         progress.close();
         if (!isFinished) {
             console.say("the dump is incomplete, and no server loads it: it ended after "

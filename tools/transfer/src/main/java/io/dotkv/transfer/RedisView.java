@@ -11,6 +11,7 @@ import io.dotkv.client.collections.StoredRecord;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.client.data.Codec;
 import io.dotkv.client.data.DataType;
+import io.dotkv.commands.rdb.SpooledElements;
 import io.dotkv.commands.verbs.StringParts;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.Element;
@@ -55,9 +56,14 @@ record RedisView(DotKv db, Consistency level) {
                 .toList();
         return kinds.size() == 1
                 && kinds.getFirst().isPresent()
-                && (isPlain(entry) || entry.name().size() <= Key.MAX_STRICT_BYTES)
+                && isReadable(entry)
                 && Contents.fields(entry.content()).values().stream()
                         .allMatch(field -> OF_FIELDS.containsAll(field.types()));
+    }
+
+    /** A key whose name is too long for Redis commands can have only a plain value. */
+    static boolean isReadable(DumpEntry entry) {
+        return isPlain(entry) || entry.name().size() <= Key.MAX_STRICT_BYTES;
     }
 
     /** Whether the scan has given all that is needed. */
@@ -131,7 +137,7 @@ record RedisView(DotKv db, Consistency level) {
 
     /** False if the key has no elements, or a string lacks its last part. */
     private boolean readRest(KeyPart first, Values values) throws IOException {
-        try (SpooledElements elements = new SpooledElements()) {
+        try (SpooledElements elements = new SpooledElements(TemporaryFile::new, false)) {
             if (first.kind() == StoredKind.SORTED_SET && !first.next().isEmpty()) {
                 readScores(first.key(), elements);
             } else {
@@ -150,7 +156,7 @@ record RedisView(DotKv db, Consistency level) {
         }
     }
 
-    private static void add(KeyPart part, SpooledElements elements) throws IOException {
+    private static void add(KeyPart part, SpooledElements elements) {
         for (StoredRecord record : part.records()) {
             elements.add(RecordCodec.elementOf(record));
         }

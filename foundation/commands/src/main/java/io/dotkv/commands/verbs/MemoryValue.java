@@ -1,5 +1,6 @@
 package io.dotkv.commands.verbs;
 
+import com.google.common.collect.Iterables;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Executed;
@@ -138,6 +139,13 @@ public final class MemoryValue implements KeyState {
         return held == Kind.STRING
                 ? List.of(Element.field(Bytes.EMPTY, string))
                 : () -> walk(held, Range.ALL, false, 0);
+    }
+
+    /** The same without the fields that have expired by a time. */
+    public Iterable<Element> elementsAt(long wallMillis) {
+        return Iterables.filter(
+                elements(),
+                each -> kind != Kind.HASH || each.expiresMillis() == 0 || each.expiresMillis() > wallMillis);
     }
 
     boolean hasExpiringFields() {

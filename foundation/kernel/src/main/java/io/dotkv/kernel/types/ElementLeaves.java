@@ -173,6 +173,25 @@ public final class ElementLeaves {
         };
     }
 
+    /** The element whose leaves are all in its own row, with its expiry. */
+    public static Element elementOfRow(Kind kind, List<Leaf> leaves) {
+        Element element = element(kind, leaves);
+        long millis = expiryOfRow(kind, leaves);
+        return millis == 0 ? element : element.expiring(millis);
+    }
+
+    /** When the last of the leaves of an element row is gone; 0 for never, and for all kinds but the hash. */
+    public static long expiryOfRow(Kind kind, List<Leaf> leaves) {
+        long last = 0;
+        for (Leaf leaf : leaves) {
+            if (kind != Kind.HASH || leaf.expiresMillis() == 0) {
+                return 0;
+            }
+            last = Math.max(last, leaf.expiresMillis());
+        }
+        return last;
+    }
+
     private static Element recordOf(Bytes name, Parts parts, List<Leaf> leaves) {
         Element record = item(name, parts.value());
         if (leaves.size() > 1) {

@@ -1,9 +1,11 @@
 package io.dotkv.kernel.types;
 
 import io.dotkv.kernel.Actor;
+import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Leaf;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -159,6 +161,28 @@ public final class PagedString {
         ofRows.forEach(leaf -> mergeInto(pages, leaf));
         pages.forEach((number, page) ->
                 copy(number, page.merge(inline.getOrDefault(number, StringPage.zeros(pageBytes()))), part, from));
+    }
+
+    /** The pages in the headers, by their offsets. */
+    public SortedMap<Integer, Bytes> inlinePages() {
+        return byOffset(inline);
+    }
+
+    /** The pages among the live leaves of some whole element rows, by their offsets. They replace those of headers. */
+    public SortedMap<Integer, Bytes> pagesIn(List<Leaf> ofRows) {
+        SortedMap<Integer, StringPage> pages = new TreeMap<>();
+        ofRows.forEach(leaf -> mergeInto(pages, leaf));
+        pages.replaceAll((number, page) -> page.merge(inline.getOrDefault(number, StringPage.zeros(pageBytes()))));
+        return byOffset(pages);
+    }
+
+    private SortedMap<Integer, Bytes> byOffset(SortedMap<Integer, StringPage> pages) {
+        SortedMap<Integer, Bytes> parts = new TreeMap<>();
+        pages.headMap(Math.ceilDiv(length, pageBytes())).forEach((number, page) -> {
+            int offset = number * pageBytes();
+            parts.put(offset, Bytes.wrap(Arrays.copyOf(page.bytes(), Math.min(pageBytes(), length - offset))));
+        });
+        return parts;
     }
 
     /** Merges the leaf of an element row into some pages, and returns true, if it is of this string. */

@@ -18,6 +18,7 @@ import io.dotkv.redis.monitor.Monitors;
 import io.dotkv.redis.port.ClientConnection;
 import io.dotkv.redis.port.ClientLogin;
 import io.dotkv.redis.port.RedisPort;
+import io.dotkv.redis.port.SyncCommands;
 import io.dotkv.redis.session.Alternatives;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.CommandTable;
@@ -111,6 +112,7 @@ public final class ConnectionCommands {
         }
         addSimpleOnes(table, node);
         new DiskCommands(node.disk(), node.isServing()).addTo(table);
+        new SyncCommands(port).addTo(table);
     }
 
     private static CompletionStage<Reply> monitor(Session session, Monitors monitors) {

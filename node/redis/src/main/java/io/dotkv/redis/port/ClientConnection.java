@@ -311,6 +311,17 @@ public final class ClientConnection extends ChannelDuplexHandler
                 : replies.sent();
     }
 
+    /** Sends bytes that are no reply, and tells as {@link #sent} whether they have left. */
+    CompletionStage<Boolean> sendRaw(byte[] bytes) {
+        for (int at = 0;
+                at < bytes.length && state != State.FLUSHING && state != State.CLOSED;
+                at += ReplyQueue.CHUNK_BYTES) {
+            int count = Math.min(ReplyQueue.CHUNK_BYTES, bytes.length - at);
+            replies.room(count).writeBytes(bytes, at, count);
+        }
+        return sent();
+    }
+
     @Override
     public boolean isWritable() {
         boolean isWritable = (state == State.READING || state == State.ENDING) && replies.isWritable();

@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.dotkv.commands.rdb.ScratchFile;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,11 +27,13 @@ import org.slf4j.LoggerFactory;
  * A queue of bytes on the disk. Its file is unlinked as it is opened, and encrypted with a key that only this object
  * has, so nothing is left of it after a crash, not even in free blocks. It only grows until it is closed.
  *
- * <p>Threading: the thread of its {@link SpoolSpace}.
+ * <p>Threading: one thread, which may block. For unread replies, that is the thread of the {@link SpoolSpace}.
  */
-final class SpoolFile {
+final class SpoolFile implements ScratchFile {
 
     private static final Logger LOG = LoggerFactory.getLogger(SpoolFile.class);
+
+    private static final String CIPHER = "AES/CTR/NoPadding";
 
     private final SpoolSpace space;
     private @Nullable Opened opened;
@@ -39,7 +42,7 @@ final class SpoolFile {
     private long readBytes;
     private boolean hasFailed;
 
-    private record Opened(Cipher encryption, Cipher decryption, FileChannel file) {}
+    private record Opened(SecretKey key, Cipher encryption, Cipher decryption, FileChannel file) {}
 
     SpoolFile(SpoolSpace space) {
         this.space = space;
@@ -70,6 +73,14 @@ final class SpoolFile {
         }
     }
 
+    @Override
+    public long append(byte[] bytes) {
+        if (!append(List.of(ByteBuffer.wrap(bytes)))) {
+            throw new UncheckedIOException(new IOException("the node has no room for a temporary file of that size"));
+        }
+        return writtenBytes - bytes.length;
+    }
+
     private boolean takeRoom(long bytes) {
         long size = writtenBytes + bytes;
         if (size > space.maxFileBytes() || space.folder().toFile().getUsableSpace() < space.freeBytes() + bytes) {
@@ -84,8 +95,9 @@ final class SpoolFile {
     private Opened open() throws IOException, GeneralSecurityException {
         SecretKey key = KeyGenerator.getInstance("AES").generateKey();
         return new Opened(
-                cipher(Cipher.ENCRYPT_MODE, key),
-                cipher(Cipher.DECRYPT_MODE, key),
+                key,
+                seek(Cipher.getInstance(CIPHER), key, 0),
+                Cipher.getInstance(CIPHER),
                 FileChannel.open(
                         space.folder().resolve("replies-" + UUID.randomUUID()),
                         CREATE_NEW,
@@ -94,31 +106,49 @@ final class SpoolFile {
                         DELETE_ON_CLOSE));
     }
 
-    /** A key is used for one stream, so its counter can begin at zero. */
-    private static Cipher cipher(int mode, SecretKey key) throws GeneralSecurityException {
-        Cipher cipher = Cipher.getInstance("AES/CTR/NoPadding");
-        cipher.init(mode, key, new IvParameterSpec(new byte[cipher.getBlockSize()]));
+    /**
+     * Moves a cipher to an offset. A key is used for one stream, so its counter can begin at zero. In this mode,
+     * encryption and decryption are the same.
+     */
+    private static Cipher seek(Cipher cipher, SecretKey key, long offset) throws GeneralSecurityException {
+        int block = cipher.getBlockSize();
+        cipher.init(
+                Cipher.ENCRYPT_MODE,
+                key,
+                new IvParameterSpec(ByteBuffer.allocate(block)
+                        .putLong(block - Long.BYTES, offset / block)
+                        .array()));
+        cipher.update(new byte[(int) (offset % block)]);
         return cipher;
     }
 
     /** Removes the first bytes, which it must have. */
     byte[] take(int bytes) {
-        Opened open = Objects.requireNonNull(opened);
-        ByteBuffer sealed = ByteBuffer.allocate(bytes);
-        try {
-            while (sealed.hasRemaining()) {
-                if (open.file().read(sealed, readBytes + sealed.position()) < 0) {
-                    throw new EOFException("the file of unread replies is too short");
-                }
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        byte[] first = read(readBytes, bytes);
         readBytes += bytes;
-        return open.decryption().update(sealed.array());
+        return first;
     }
 
-    void close() {
+    @Override
+    public byte[] read(long offset, int length) {
+        Opened open = Objects.requireNonNull(opened);
+        ByteBuffer sealed = ByteBuffer.allocate(length);
+        try {
+            while (sealed.hasRemaining()) {
+                if (open.file().read(sealed, offset + sealed.position()) < 0) {
+                    throw new EOFException("a temporary file is too short");
+                }
+            }
+            return seek(open.decryption(), open.key(), offset).doFinal(sealed.array());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("the same cipher has written the file", e);
+        }
+    }
+
+    @Override
+    public void close() {
         try {
             if (opened != null) {
                 opened.file().close();

@@ -3,7 +3,9 @@ package io.dotkv.redis.session;
 import com.google.common.base.Ascii;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.CommandException;
+import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
+import io.dotkv.redis.Request;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -72,6 +74,11 @@ public final class Alternatives {
         return advice == null
                 ? error
                 : error + (error.endsWith(" ") ? "- " : error.endsWith(".") ? " " : ". ") + advice;
+    }
+
+    /** The error for a command that DotKV lacks, at least in this form. */
+    public static Reply.Failed unknownCommand(Request request) {
+        return RequestRules.unknown(request);
     }
 
     /** The error for a subcommand that a command, named in lower case, does not have. */

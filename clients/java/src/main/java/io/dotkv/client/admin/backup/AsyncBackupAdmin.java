@@ -4,6 +4,7 @@ import io.dotkv.client.internal.Caller;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -75,6 +76,11 @@ public final class AsyncBackupAdmin {
     /** See {@link BackupAdmin#restore(BackupChain, RestoreOptions)}. */
     public CompletionStage<RestoreResult> restore(BackupChain chain, RestoreOptions options) {
         return onThread(() -> new BackupAdmin(this).restore(chain, options));
+    }
+
+    /** See {@link BackupAdmin#beginInstant}. */
+    public CompletionStage<Optional<RowsOfInstant>> beginInstant() {
+        return onThread(() -> new BackupAdmin(this).beginInstant());
     }
 
     BackupTransfer transfer() {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * Backs up a running cluster into files, and restores them. The files are those of {@code dotkv backup}. Immutable.
@@ -62,6 +63,14 @@ public final class BackupAdmin {
      */
     public Backup create(OutputStream out, BackupOptions options) throws IOException {
         return new BackupWriter(async.transfer(), options).to(out);
+    }
+
+    /**
+     * Has the homes keep the rows of this instant, for a program that converts them to another format. Empty if the
+     * cluster can have no instant, and the {@linkplain BackupListener#withoutInstant listener} is then told why.
+     */
+    public Optional<RowsOfInstant> beginInstant() {
+        return RowsOfInstant.begin(async.transfer());
     }
 
     /** Restores the newest complete backup of a folder or a tar file. */

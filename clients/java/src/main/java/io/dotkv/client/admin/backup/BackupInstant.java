@@ -1,6 +1,7 @@
 package io.dotkv.client.admin.backup;
 
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import com.google.protobuf.ByteString;
 import io.dotkv.client.call.DotKvException;
 import io.dotkv.client.call.ErrorCode;
 import io.dotkv.client.call.NotAppliedException;
@@ -17,6 +18,7 @@ import io.dotkv.proto.backup.v1.KeepInstantResponse;
 import io.dotkv.proto.backup.v1.ReadSnapshotRequest;
 import io.dotkv.proto.backup.v1.SnapshotEnd;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -101,6 +103,11 @@ final class BackupInstant implements AutoCloseable {
         return begun.getInstant() != 0;
     }
 
+    Instant time() {
+        return Instant.ofEpochSecond(
+                begun.getTime().getSeconds(), begun.getTime().getNanos());
+    }
+
     void noteIn(BackupManifest.Builder manifest) {
         if (exists()) {
             manifest.setInstant(begun.getTime());
@@ -133,6 +140,27 @@ final class BackupInstant implements AutoCloseable {
                         .setHasLargeCollections(copy.getHasLargeCollections())
                         .build()
                 : copy;
+    }
+
+    /** Passes on each row of a partition once, and {@linkplain #finished finishes} it. */
+    SnapshotEnd readOnce(int partition, BackupTransfer.RowTaker taker) throws IOException {
+        AtomicReference<ByteString> lastKey = new AtomicReference<>(ByteString.EMPTY);
+        SnapshotEnd end = retry(partition, (endpoint, failures) -> {
+            // Only an instant gives the same rows again.
+            if (!exists() && !lastKey.get().isEmpty()) {
+                throw new IOException("the read of partition " + partition + " has failed after its first rows");
+            }
+            return calls.read(
+                            endpoint, requestFor(partition).setAttempt(failures).build(), row -> {
+                                if (BackupCursor.ORDER.compare(row.getKey(), lastKey.get()) <= 0) {
+                                    return true;
+                                }
+                                lastKey.set(row.getKey());
+                                return taker.take(row);
+                            })
+                    .orElseThrow();
+        });
+        return finished(partition, end);
     }
 
     /**

@@ -17,6 +17,8 @@ import io.dotkv.client.internal.ServerStream;
 import io.dotkv.client.internal.Stages;
 import io.dotkv.proto.backup.v1.BackupRow;
 import io.dotkv.proto.backup.v1.BackupServiceGrpc;
+import io.dotkv.proto.backup.v1.DescribeSourceRequest;
+import io.dotkv.proto.backup.v1.DescribeSourceResponse;
 import io.dotkv.proto.backup.v1.ReadSnapshotRequest;
 import io.dotkv.proto.backup.v1.ReadSnapshotResponse;
 import io.dotkv.proto.backup.v1.SnapshotEnd;
@@ -77,6 +79,10 @@ final class BackupTransfer {
             attempt.lastFailure().ifPresent(failure -> caller.executor().execute(() -> retrying(failure)));
             return attempt.send(call);
         }));
+    }
+
+    DescribeSourceResponse describe() {
+        return call(BackupServiceGrpc.getDescribeSourceMethod(), DescribeSourceRequest.getDefaultInstance());
     }
 
     /** For attempts that read a stream. */

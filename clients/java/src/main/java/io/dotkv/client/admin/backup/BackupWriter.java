@@ -14,7 +14,6 @@ import io.dotkv.client.internal.Blocking;
 import io.dotkv.client.internal.Call;
 import io.dotkv.proto.backup.v1.BackupManifest;
 import io.dotkv.proto.backup.v1.BackupServiceGrpc;
-import io.dotkv.proto.backup.v1.DescribeSourceRequest;
 import io.dotkv.proto.backup.v1.DescribeSourceResponse;
 import io.dotkv.proto.backup.v1.PartitionManifest;
 import io.dotkv.proto.backup.v1.RecordBackupRequest;
@@ -67,7 +66,7 @@ final class BackupWriter {
         if (isIncremental || resumes) {
             throw new IllegalArgumentException("a stream gets one full backup, and cannot be resumed");
         }
-        BackupManifest.Builder manifest = newManifest(describe());
+        BackupManifest.Builder manifest = newManifest(calls.describe());
         policy().ifPresent(manifest::setPolicy);
         try (BackupInstant instant =
                 BackupInstant.begin(calls, manifest.getSource().getClusterId(), wantsInstant)) {
@@ -143,7 +142,7 @@ final class BackupWriter {
     }
 
     private StoredBackup create(Path root) throws IOException {
-        DescribeSourceResponse source = describe();
+        DescribeSourceResponse source = calls.describe();
         BackupStore store = BackupStore.open(root);
         // An incomplete backup must not stay above a new one: resumed later, its old rows would pass as the newest.
         int number = Math.max(store.newest() + 1, store.last());
@@ -187,7 +186,7 @@ final class BackupWriter {
 
     /** Completes a manifest that has all partitions. */
     private BackupManifest finish(BackupManifest.Builder manifest) throws BackupException {
-        if (describe().getRulesVersion() != manifest.getSource().getRulesVersion()) {
+        if (calls.describe().getRulesVersion() != manifest.getSource().getRulesVersion()) {
             throw new BackupException(
                     "a database has got another rule of partitioning since the backup began. Create a new backup, without --resume.");
         }
@@ -196,10 +195,6 @@ final class BackupWriter {
         return manifest.setFormat(formatOf(manifest))
                 .setFinished(Timestamps.now())
                 .build();
-    }
-
-    private DescribeSourceResponse describe() {
-        return calls.call(BackupServiceGrpc.getDescribeSourceMethod(), DescribeSourceRequest.getDefaultInstance());
     }
 
     /** The lowest that holds the backup, so that as many versions as possible restore it. */

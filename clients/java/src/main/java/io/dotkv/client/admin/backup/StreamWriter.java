@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.dotkv.proto.backup.v1.BackupManifest;
 import io.dotkv.proto.backup.v1.BackupRow;
 import io.dotkv.proto.backup.v1.PartitionManifest;
-import io.dotkv.proto.backup.v1.ReadSnapshotRequest;
 import io.dotkv.proto.backup.v1.RowBlock;
 import io.dotkv.proto.backup.v1.SnapshotEnd;
 import io.dotkv.proto.backup.v1.StreamFrame;
@@ -56,7 +55,6 @@ final class StreamWriter {
         private final int partition;
         private final List<BackupRow> block = new ArrayList<>();
         private long blockBytes;
-        private ByteString lastKey = ByteString.EMPTY;
         private long rows;
         private long sizeBytes;
 
@@ -65,18 +63,10 @@ final class StreamWriter {
         }
 
         PartitionManifest run() throws IOException {
-            SnapshotEnd end = instant.retry(partition, (endpoint, failures) -> {
-                // Only an instant gives the same rows again.
-                if (!instant.exists() && rows > 0) {
-                    throw new IOException("the read of partition " + partition + " has failed after its first rows");
-                }
-                ReadSnapshotRequest request =
-                        instant.requestFor(partition).setAttempt(failures).build();
-                return calls.read(endpoint, request, this::add).orElseThrow();
-            });
+            SnapshotEnd end = instant.readOnce(partition, this::add);
             writeBlock(true);
             return PartitionManifest.newBuilder()
-                    .setSnapshot(instant.finished(partition, end))
+                    .setSnapshot(end)
                     .setRows(rows)
                     .setStored(rows)
                     .setSizeBytes(sizeBytes)
@@ -84,15 +74,12 @@ final class StreamWriter {
         }
 
         private boolean add(BackupRow row) throws IOException {
-            if (BackupCursor.ORDER.compare(row.getKey(), lastKey) > 0) {
-                if (blockBytes >= BLOCK_BYTES) {
-                    writeBlock(false);
-                }
-                block.add(row);
-                blockBytes += row.getSerializedSize();
-                lastKey = row.getKey();
-                rows++;
+            if (blockBytes >= BLOCK_BYTES) {
+                writeBlock(false);
             }
+            block.add(row);
+            blockBytes += row.getSerializedSize();
+            rows++;
             return true;
         }
 

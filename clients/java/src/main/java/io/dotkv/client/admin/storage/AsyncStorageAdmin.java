@@ -12,11 +12,9 @@ import io.dotkv.client.internal.Messages;
 import io.dotkv.client.internal.Pages;
 import io.dotkv.client.internal.Stages;
 import io.dotkv.proto.storage.v1.KeyedRow;
-import io.dotkv.proto.storage.v1.Leaf;
 import io.dotkv.proto.storage.v1.ScanRequest;
 import io.dotkv.proto.storage.v1.ScanResponse;
 import io.dotkv.proto.storage.v1.StorageServiceGrpc;
-import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -64,23 +62,6 @@ public final class AsyncStorageAdmin {
     private static StoredRow row(KeyedRow row) {
         return new StoredRow(
                 Messages.bytes(row.getKey()),
-                row.getRow().getLeavesList().stream()
-                        .map(AsyncStorageAdmin::leaf)
-                        .toList());
-    }
-
-    private static StoredRow.Leaf leaf(Leaf leaf) {
-        return new StoredRow.Leaf(
-                leaf.getDot().getNode(),
-                leaf.getDot().getBoot(),
-                leaf.getDot().getCounter(),
-                Messages.bytes(leaf.getPath()),
-                leaf.getTime(),
-                Messages.bytes(leaf.getPayload()),
-                leaf.getExpiresMillis() == 0
-                        ? Optional.empty()
-                        : Optional.of(Instant.ofEpochMilli(leaf.getExpiresMillis())),
-                leaf.getRenewedTime(),
-                leaf.getExpiryRole());
+                row.getRow().getLeavesList().stream().map(Messages::leaf).toList());
     }
 }
