@@ -1,8 +1,5 @@
 package io.dotkv.commands.rdb;
 
-import com.google.common.collect.AbstractIterator;
-import com.google.common.collect.Iterables;
-import com.google.common.collect.Iterators;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Element;
 import java.nio.ByteBuffer;
@@ -10,7 +7,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.PriorityQueue;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -123,10 +123,44 @@ public final class SpooledElements implements Iterable<Element>, AutoCloseable {
     @Override
     public Iterator<Element> iterator() {
         sort();
-        Iterable<Iterator<Entry>> parts =
-                Iterables.concat(Iterables.transform(runs, this::read), List.of(newest.iterator()));
-        return Iterators.transform(
-                sorts ? Iterators.mergeSorted(parts, ORDER) : Iterators.concat(parts.iterator()), this::withValue);
+        return new Merge(Stream.concat(runs.stream().map(this::read), Stream.of(newest.iterator()))
+                .iterator());
+    }
+
+    /** Takes the least entry of the open runs. Unless it sorts, only one run is open at a time. */
+    private final class Merge implements Iterator<Element> {
+        private final Iterator<Iterator<Entry>> unopened;
+        private final PriorityQueue<Head> heads = new PriorityQueue<>(Comparator.comparing(Head::entry, ORDER));
+
+        private record Head(Entry entry, Iterator<Entry> rest) {}
+
+        Merge(Iterator<Iterator<Entry>> unopened) {
+            this.unopened = unopened;
+        }
+
+        @Override
+        public boolean hasNext() {
+            while ((sorts || heads.isEmpty()) && unopened.hasNext()) {
+                advance(unopened.next());
+            }
+            return !heads.isEmpty();
+        }
+
+        private void advance(Iterator<Entry> run) {
+            if (run.hasNext()) {
+                heads.add(new Head(run.next(), run));
+            }
+        }
+
+        @Override
+        public Element next() {
+            if (!hasNext()) {
+                throw new NoSuchElementException();
+            }
+            Head least = heads.remove();
+            advance(least.rest);
+            return withValue(least.entry);
+        }
     }
 
     private Element withValue(Entry entry) {
@@ -139,19 +173,24 @@ public final class SpooledElements implements Iterable<Element>, AutoCloseable {
     }
 
     private Iterator<Entry> read(Run run) {
-        return new AbstractIterator<>() {
+        return new Iterator<>() {
             private ByteBuffer block = ByteBuffer.allocate(0);
             private long next = run.start;
 
             @Override
-            protected @Nullable Entry computeNext() {
-                if (!block.hasRemaining() && next < run.end) {
+            public boolean hasNext() {
+                return block.hasRemaining() || next < run.end;
+            }
+
+            @Override
+            public Entry next() {
+                if (!block.hasRemaining()) {
                     int bytes =
                             ByteBuffer.wrap(file().read(next, Integer.BYTES)).getInt();
                     block = ByteBuffer.wrap(file().read(next + Integer.BYTES, bytes));
                     next += Integer.BYTES + bytes;
                 }
-                return block.hasRemaining() ? decode(block) : endOfData();
+                return decode(block);
             }
         };
     }

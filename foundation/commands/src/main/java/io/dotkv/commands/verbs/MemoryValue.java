@@ -1,6 +1,5 @@
 package io.dotkv.commands.verbs;
 
-import com.google.common.collect.Iterables;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Executed;
@@ -24,6 +23,7 @@ import java.util.Objects;
 import java.util.SequencedCollection;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -143,9 +143,9 @@ public final class MemoryValue implements KeyState {
 
     /** The same without the fields that have expired by a time. */
     public Iterable<Element> elementsAt(long wallMillis) {
-        return Iterables.filter(
-                elements(),
-                each -> kind != Kind.HASH || each.expiresMillis() == 0 || each.expiresMillis() > wallMillis);
+        return () -> StreamSupport.stream(elements().spliterator(), false)
+                .filter(each -> kind != Kind.HASH || each.expiresMillis() == 0 || each.expiresMillis() > wallMillis)
+                .iterator();
     }
 
     boolean hasExpiringFields() {

@@ -2,11 +2,10 @@ package io.dotkv.commands.rdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.collect.Iterables;
-import com.google.common.primitives.Longs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Element;
 import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -45,15 +44,22 @@ class SpooledElementsTest {
                 byte[] value = new byte[random.nextInt(at % 50 == 0 ? 5_000 : 20)];
                 random.nextBytes(value);
                 expected.add(new Element(
-                        Bytes.utf8("" + at), Bytes.wrap(Longs.toByteArray(random.nextLong())), Bytes.wrap(value)));
+                        Bytes.utf8("" + at),
+                        Bytes.wrap(ByteBuffer.allocate(Long.BYTES)
+                                .putLong(random.nextLong())
+                                .array()),
+                        Bytes.wrap(value)));
                 elements.add(expected.getLast());
             }
             if (sorts) {
                 expected.sort(Comparator.comparing(Element::order));
             }
             assertThat(file.size()).isGreaterThan(3 << 20);
-            assertThat(Iterables.elementsEqual(elements, expected)).isTrue();
-            assertThat(Iterables.elementsEqual(elements, expected)).isTrue();
+            for (int walk = 0; walk < 2; walk++) {
+                List<Element> walked = new ArrayList<>();
+                elements.forEach(walked::add);
+                assertThat(walked.equals(expected)).as("walk %d", walk).isTrue();
+            }
         }
         assertThat(file.size()).isZero();
     }
