@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.encoding.MalformedException;
@@ -15,6 +16,8 @@ import io.dotkv.kernel.types.LargeCollections;
 import io.dotkv.kernel.types.Place;
 import io.dotkv.kernel.types.Step;
 import io.dotkv.kernel.types.TypeChange;
+import io.dotkv.storage.replica.pull.BackupRows;
+import io.dotkv.storage.replica.store.DamagedRowException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -360,6 +363,22 @@ class ResetsAndExpiriesTest {
         assertThat(regions.agreed("hget f")).isEmpty();
         assertThat(regions.agreed("exists")).containsExactly("0");
         regions.assertNothingIsLeft();
+    }
+
+    @Test
+    void aBackupLacksAnInlineValueThatHasLostToAFieldThatHasExpired() throws DamagedRowException {
+        regions.run(us, "hset f old");
+        regions.run(eu, "hsetex pxat 1005000 fields 1 f new", "hsetex pxat 2000000 fields 1 g stays");
+        regions.meet();
+        regions.wallMillis = 1_005_000;
+        assertThat(regions.agreed("hgetall")).containsExactly("g", "stays");
+        Key control = new ElementRows(KEY, Kind.HASH).control();
+        BackupRows backup = new BackupRows(eu.engine, Host.STORE, regions.wallMillis, DotSet.EMPTY, 1_000);
+
+        Row saved = backup.of(control, eu.stored(control)).getFirst().row();
+
+        assertThat(eu.stored(KEY).leaves()).anyMatch(leaf -> leaf.payload().equals(Bytes.utf8("old")));
+        assertThat(saved.leaves()).noneMatch(leaf -> leaf.payload().equals(Bytes.utf8("old")));
     }
 
     @Test

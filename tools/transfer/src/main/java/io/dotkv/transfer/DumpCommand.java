@@ -14,6 +14,7 @@ import io.dotkv.cli.option.DatabaseOption;
 import io.dotkv.cli.option.PrefixOption;
 import io.dotkv.cli.option.StrictOption;
 import io.dotkv.client.DotKv;
+import io.dotkv.client.call.Consistency;
 import io.dotkv.client.call.DotKvException;
 import io.dotkv.client.call.ErrorCode;
 import io.dotkv.client.data.Bytes;
@@ -54,7 +55,7 @@ import picocli.CommandLine.Option;
                     + " binary data and expiries are left out, counted and reported.",
             "rdb is a file that Redis and Valkey load, and that import reads. It holds what Redis clients see: all"
                     + " databases with the strict one, expiries, streams with their groups, and functions.",
-            "rdb has the Redis commands up to one instant, like a backup, and its keys are in no order. The other formats read one page after the other, and are no snapshot.",
+            "Except for strict keys, rdb has the Redis commands up to one instant, like a backup, and its keys are in no order. The other formats read one page after the other, and are no snapshot.",
             "In the other formats, strict keys are written only with --strict, without their versions. Load them with --strict."
         },
         exitCodeList = {
@@ -118,7 +119,7 @@ public final class DumpCommand extends ConsoleCommand {
     @Option(
             names = "--no-instant",
             description =
-                    "With rdb: read one page after the other. No command pauses, and only the chosen keys are read, but Redis transactions can be torn.")
+                    "With rdb: read one page after the other. No command pauses, and only the chosen keys are read, but Redis transactions can be torn. --consistency implies it.")
     private boolean hasNoInstant;
 
     @Mixin
@@ -223,7 +224,7 @@ public final class DumpCommand extends ConsoleCommand {
         try (DotKv db = options.open();
                 RdbDump dump = new RdbDump(db, level.level(), version, console)) {
             dump.begin(database == null && !strict.isGiven() && prefix.text().isEmpty());
-            if (!hasNoInstant && !strict.isGiven()) {
+            if (!hasNoInstant && !strict.isGiven() && level.level() == Consistency.DEFAULT) {
                 dump.beginInstant();
             }
             if (strict.isGiven()) {

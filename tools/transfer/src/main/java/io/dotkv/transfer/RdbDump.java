@@ -111,9 +111,8 @@ final class RdbDump implements AutoCloseable {
         try {
             instant = db.admin()
                     .backups()
-                    .withPatience(PATIENCE)
                     .withListener(listener)
-                    .beginInstant()
+                    .beginInstant(PATIENCE)
                     .orElse(null);
         } catch (DotKvException failure) {
             listener.withoutInstant(

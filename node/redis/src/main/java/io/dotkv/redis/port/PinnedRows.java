@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * for a failure. One thread, which has to call {@link #keep} at least once a minute.
  */
 final class PinnedRows implements AutoCloseable {
-    private static final int MAX_ATTEMPTS = 4;
+    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(20);
     private static final long POLL_MILLIS = 200;
     private static final long KEEP_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -82,19 +82,27 @@ final class PinnedRows implements AutoCloseable {
     void read(Consumer<KeyedRow> taker, Runnable tick) throws InterruptedException {
         for (int partition = 0; partition < instant.partitions().size(); partition++) {
             Key last = null;
-            for (int failures = 1; ; failures++) {
+            long deadlineNanos = System.nanoTime() + PATIENCE_NANOS;
+            while (true) {
                 Attempt attempt = new Attempt(last, taker);
-                Result<?> result = attempt.read(partition, tick);
-                if (result instanceof Result.Done || failures == MAX_ATTEMPTS) {
-                    Errors.orThrow(result);
+                if (!(attempt.read(partition, tick) instanceof Result.Failed<?> failed)) {
                     break;
                 }
-                // A home ends a read whose taker is slow, so only failures without progress count.
-                failures = Objects.equals(attempt.last, last) ? failures : 0;
+                // A home ends a read whose taker is slow, so the patience begins anew after progress.
+                deadlineNanos = Objects.equals(attempt.last, last) ? deadlineNanos : System.nanoTime() + PATIENCE_NANOS;
+                if (System.nanoTime() - deadlineNanos > 0 || isLost(partition)) {
+                    throw new CommandException(Errors.of(failed));
+                }
                 last = attempt.last;
-                Thread.sleep(POLL_MILLIS * failures);
+                Thread.sleep(POLL_MILLIS);
             }
         }
+    }
+
+    private boolean isLost(int partition) {
+        List<NodeId> home = List.of(instant.partitions().get(partition).node());
+        return call(new BackupOperation.KeepInstant(instant.id(), home, false, databases.deadlineNanos()))
+                == BackupOperation.InstantState.LOST;
     }
 
     /** One read of a partition, which skips the rows that earlier ones have passed on. */

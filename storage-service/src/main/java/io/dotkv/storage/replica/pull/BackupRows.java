@@ -11,6 +11,7 @@ import io.dotkv.kernel.Marks;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.kernel.collections.Kind;
+import io.dotkv.kernel.types.ElementLeaves;
 import io.dotkv.kernel.types.LargeCollections;
 import io.dotkv.kernel.types.LiveElements;
 import io.dotkv.kernel.types.PageLeaves;
@@ -24,6 +25,7 @@ import io.dotkv.storage.replica.store.PartitionStore;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -121,14 +123,18 @@ public final class BackupRows {
         return LargeCollections.hasHead(owner) ? List.of() : List.of(new KeyedRow(key, owner));
     }
 
-    /** The row of a key with the heads of only those collections that have rows and have not expired. */
+    /**
+     * The row of a key with the heads of only those collections that have rows and have not expired. It lacks the
+     * values that element rows have superseded, since a backup leaves out the rows of removed elements.
+     */
     private Row saved(Key key, Row owner) throws DamagedRowException {
         List<Leaf> leaves = new ArrayList<>();
+        Set<Kind> large = LargeCollections.kindsWithHeads(owner);
         for (Leaf leaf : owner.shown().leaves()) {
             Kind kind = LargeCollections.headOf(leaf);
-            if (kind == null) {
+            if (kind == null && !hasLost(key, owner.leaf(leaf.dot()).orElse(leaf), large)) {
                 leaves.add(leaf);
-            } else if (!leaf.isExpiredAt(wallMillis) && hasRows(new ElementRows(key, kind))) {
+            } else if (kind != null && !leaf.isExpiredAt(wallMillis) && hasRows(new ElementRows(key, kind))) {
                 LiveElements elements = liveOf(new ElementRows(key, kind));
                 long millis = elements.deadlineMillis() == 0 ? leaf.expiresMillis() : elements.deadlineMillis();
                 if (!elements.isPastDeadline()) {
@@ -137,6 +143,15 @@ public final class BackupRows {
             }
         }
         return withMarks(leaves, owner);
+    }
+
+    private boolean hasLost(Key key, Leaf stored, Set<Kind> large) throws DamagedRowException {
+        Kind kind = ElementLeaves.kindOf(stored);
+        return kind != null
+                && kind != Kind.STRING
+                && large.contains(kind)
+                && ElementLeaves.hasLost(
+                        stored, store.row(view, new ElementRows(key, kind).element(ElementLeaves.nameOf(stored))));
     }
 
     /** The marks have had their effect. Their dots tell an incremental backup that the row has changed. */

@@ -79,8 +79,8 @@ public final class AsyncBackupAdmin {
     }
 
     /** See {@link BackupAdmin#beginInstant}. */
-    public CompletionStage<Optional<RowsOfInstant>> beginInstant() {
-        return onThread(() -> new BackupAdmin(this).beginInstant());
+    public CompletionStage<Optional<RowsOfInstant>> beginInstant(Duration patience) {
+        return onThread(() -> new BackupAdmin(this).beginInstant(patience));
     }
 
     BackupTransfer transfer() {

@@ -68,9 +68,11 @@ public final class BackupAdmin {
     /**
      * Has the homes keep the rows of this instant, for a program that converts them to another format. Empty if the
      * cluster can have no instant, and the {@linkplain BackupListener#withoutInstant listener} is then told why.
+     *
+     * @param patience for how long it tries to begin the instant
      */
-    public Optional<RowsOfInstant> beginInstant() {
-        return RowsOfInstant.begin(async.transfer());
+    public Optional<RowsOfInstant> beginInstant(Duration patience) {
+        return RowsOfInstant.begin(async.withPatience(patience).transfer(), async.transfer());
     }
 
     /** Restores the newest complete backup of a folder or a tar file. */

@@ -77,7 +77,12 @@ final class BackupInstant implements AutoCloseable {
 
     /** Tells the listener if an instant is wanted, and the cluster can have none. */
     static BackupInstant begin(BackupTransfer calls, String clusterId, boolean isWanted) {
-        BeginInstantResponse begun = isWanted ? ask(calls, clusterId) : BeginInstantResponse.getDefaultInstance();
+        return begin(calls, calls, clusterId, isWanted);
+    }
+
+    /** @param asker begins the instant, and can have another patience than the reads */
+    static BackupInstant begin(BackupTransfer asker, BackupTransfer calls, String clusterId, boolean isWanted) {
+        BeginInstantResponse begun = isWanted ? ask(asker, clusterId) : BeginInstantResponse.getDefaultInstance();
         if (isWanted && begun.getInstant() == 0) {
             calls.listener().withoutInstant(begun.getWhyNone());
         }
@@ -145,7 +150,24 @@ final class BackupInstant implements AutoCloseable {
     /** Passes on each row of a partition once, and {@linkplain #finished finishes} it. */
     SnapshotEnd readOnce(int partition, BackupTransfer.RowTaker taker) throws IOException {
         AtomicReference<ByteString> lastKey = new AtomicReference<>(ByteString.EMPTY);
-        SnapshotEnd end = retry(partition, (endpoint, failures) -> {
+        while (true) {
+            ByteString before = lastKey.get();
+            try {
+                return finished(partition, readAfter(lastKey, partition, taker));
+            } catch (DotKvException failure) {
+                // A home ends a read whose taker is slow, so the patience begins anew after progress.
+                if (!exists()
+                        || lastKey.get().equals(before)
+                        || Thread.currentThread().isInterrupted()) {
+                    throw failure;
+                }
+            }
+        }
+    }
+
+    private SnapshotEnd readAfter(AtomicReference<ByteString> lastKey, int partition, BackupTransfer.RowTaker taker)
+            throws IOException {
+        return retry(partition, (endpoint, failures) -> {
             // Only an instant gives the same rows again.
             if (!exists() && !lastKey.get().isEmpty()) {
                 throw new IOException("the read of partition " + partition + " has failed after its first rows");
@@ -160,7 +182,6 @@ final class BackupInstant implements AutoCloseable {
                             })
                     .orElseThrow();
         });
-        return finished(partition, end);
     }
 
     /**

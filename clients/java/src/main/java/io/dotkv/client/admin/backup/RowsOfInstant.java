@@ -18,9 +18,9 @@ public final class RowsOfInstant implements AutoCloseable {
         this.partitions = partitions;
     }
 
-    static Optional<RowsOfInstant> begin(BackupTransfer calls) {
-        DescribeSourceResponse source = calls.describe();
-        BackupInstant instant = BackupInstant.begin(calls, source.getClusterId(), true);
+    static Optional<RowsOfInstant> begin(BackupTransfer asker, BackupTransfer calls) {
+        DescribeSourceResponse source = asker.describe();
+        BackupInstant instant = BackupInstant.begin(asker, calls, source.getClusterId(), true);
         if (!instant.exists()) {
             instant.close();
             return Optional.empty();
