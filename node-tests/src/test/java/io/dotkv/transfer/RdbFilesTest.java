@@ -140,7 +140,10 @@ final class RdbFilesTest extends CommandTest {
         assertThat(expect(6, "dump --format rdb").err())
                 .contains("2 hashes have fields that expire", "--rdb-version 80");
         send(dotkv, "select 1; rpush rdb:strict a b");
+        byte[] binary = {(byte) 0xff, 0};
+        dotkv.call("set", binary, "no text");
         List<byte[]> files = exports();
+        dotkv.call("del", binary);
         send(dotkv, "del rdb:strict; function delete rdb");
         assertThat(new String(files.getLast(), 0, 9, UTF_8)).isEqualTo("VALKEY080");
         for (byte[] file : files) {
@@ -151,6 +154,7 @@ final class RdbFilesTest extends CommandTest {
                 assertThat(valkey.call("fcall", "rdb_one", 0)).isEqualTo(1L);
                 valkey.call("select", 1);
                 assertThat(valkey.call("lrange", "rdb:strict", 0, -1)).isEqualTo(List.of("a", "b"));
+                assertThat(valkey.call("get", binary)).isEqualTo("no text");
             }
         }
     }

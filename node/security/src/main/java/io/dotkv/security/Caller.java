@@ -113,7 +113,7 @@ record Caller(Kind kind, User user) {
             throw new DeniedException(
                     Code.UNAUTHENTICATED,
                     "NO_CREDENTIALS",
-                    "This node requires a client certificate, or a token or password in the header \"authorization: Bearer TOKEN\". dotkv takes them by --token-file or --password-file.");
+                    "This node requires a password or token in the header \"authorization: Bearer TOKEN\", or a client certificate. dotkv takes the first two by --password-file or --token-file.");
         }
         if (level == AccessLevel.NODE) {
             throw isNoNode();

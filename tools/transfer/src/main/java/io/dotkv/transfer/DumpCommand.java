@@ -230,7 +230,7 @@ public final class DumpCommand extends ConsoleCommand {
             if (strict.isGiven()) {
                 dump.writeStrict(0, strictKeys(db));
             } else if (database != null) {
-                dump.write(database, prefixIn(database), source(db, database));
+                dump.writeOrdinary(database, prefixIn(database), source(db, database));
             } else {
                 for (int number = 0;
                         number < DatabaseCodec.COUNT && prefixIn(number).size() <= Key.MAX_BYTES;

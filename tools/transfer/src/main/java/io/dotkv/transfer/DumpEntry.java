@@ -125,7 +125,7 @@ public record DumpEntry(Bytes key, Content<Bytes> content, Optional<Part> part, 
     /** A strict key. Its time to live becomes an instant, by the clock of this machine. */
     static DumpEntry of(StrictEntry<Bytes> entry) {
         return plain(
-                Bytes.of(entry.key()),
+                entry.rawKey(),
                 entry.value(),
                 entry.ttl()
                         .map(ttl -> Instant.now().truncatedTo(ChronoUnit.MILLIS).plus(ttl)));

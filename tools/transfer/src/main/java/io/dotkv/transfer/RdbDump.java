@@ -159,8 +159,16 @@ final class RdbDump implements AutoCloseable {
         return db.collections(Codec.binary(), Codec.binary()).isHidden(name);
     }
 
+    /** Writes the ordinary keys of one chosen database, and says so if Redis clients see other keys there. */
+    void writeOrdinary(int number, Bytes prefix, PageCursor<DumpEntry> scan) throws IOException {
+        write(number, prefix, scan);
+        if (number != 0 && isStrict(number, prefix)) {
+            progress.say("Redis clients see the strict keys in database " + number + ". Dump those with --strict.");
+        }
+    }
+
     /** Writes the ordinary keys of a database. Those of an instant follow at the {@link #finish}, in one pass. */
-    void write(int number, Bytes prefix, PageCursor<DumpEntry> scan) throws IOException {
+    private void write(int number, Bytes prefix, PageCursor<DumpEntry> scan) throws IOException {
         if (instant != null) {
             prefixes.put(number, RecordCodec.stored(prefix));
             return;

@@ -19,7 +19,8 @@ public final class StrictEntries {
                 entry.getKey(),
                 Messages.decode(values, entry.hasRawValue() ? entry.getRawValue() : entry.getValueBytes()),
                 entry.getVersion(),
-                entry.hasTtl() ? Optional.of(Times.duration(entry.getTtl())) : Optional.empty()));
+                entry.hasTtl() ? Optional.of(Times.duration(entry.getTtl())) : Optional.empty(),
+                Messages.bytes(entry.getRawKey().isEmpty() ? entry.getKeyBytes() : entry.getRawKey())));
     }
 
     public static <V> List<StrictEntry<V>> decode(List<Entry> entries, Codec<V> values) {

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 class BackupStreamTest {
     private static final String PREFIX = UUID.randomUUID() + "/";
     private static final int KEYS = 40;
-    private static ByteString stream = ByteString.EMPTY;
+    private ByteString stream = ByteString.EMPTY;
 
     private static Run online(ByteString in, String line) {
         return Run.withInput(in, (line + " -t 1m -e " + SharedNode.endpoint()).split(" ", -1));
@@ -36,8 +36,8 @@ class BackupStreamTest {
         return Integer.toString(key).repeat(key % 10 == 0 ? 200_000 : 1);
     }
 
-    @BeforeAll
-    static void backUp() {
+    @BeforeEach
+    void backUp() {
         try (DotKv db = DotKv.connect(SharedNode.endpoint().toString()).withTimeout(Duration.ofMinutes(1))) {
             IntStream.range(0, KEYS).forEach(key -> db.keys().put(PREFIX + key, valueOf(key)));
         }

@@ -171,7 +171,10 @@ public final class TransactionCodec {
     }
 
     public static Entry entry(Bytes key, Group.Entry entry) {
-        Entry.Builder message = Entry.newBuilder().setKeyBytes(AlgebraCodec.encode(key));
+        ByteString name = AlgebraCodec.encode(key);
+        Entry.Builder message = name.isValidUtf8()
+                ? Entry.newBuilder().setKeyBytes(name)
+                : Entry.newBuilder().setKey(name.toStringUtf8()).setRawKey(name);
         ByteString value = AlgebraCodec.encode(entry.value());
         (value.isValidUtf8() ? message.setValueBytes(value) : message.setRawValue(value)).setVersion(entry.version());
         if (entry.ttlMillis() != 0) {
