@@ -18,7 +18,6 @@ import io.dotkv.storage.program.StagedPrograms;
 import io.dotkv.storage.replica.EpochAcceptor;
 import io.dotkv.storage.replica.Replica;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -154,7 +153,7 @@ final class Pins {
             ShardCall<HomeCall.PinAnswer> round = ShardCall.reading(
                     state,
                     () -> Outcome.done(
-                            isDurable && isIdle(state, call) && refusalOf(state, call, new HashSet<>()) == null
+                            isDurable && isIdle(state, call) && refusalOf(state, call, new LinkedHashSet<>()) == null
                                     ? take(state, call, attempt, version)
                                     : HomeCall.PinAnswer.NONE));
             programs.rounds().insist(round);

@@ -2,13 +2,9 @@ package io.dotkv.client.internal;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.dotkv.client.admin.storage.StoredRow;
 import io.dotkv.client.call.Consistency;
 import io.dotkv.client.data.Bytes;
 import io.dotkv.client.data.Codec;
-import io.dotkv.proto.storage.v1.Leaf;
-import java.time.Instant;
-import java.util.Optional;
 
 /** The types of the API as those of messages, and back. */
 public final class Messages {
@@ -39,20 +35,5 @@ public final class Messages {
     /** The level of the reads of a view. Nodes refuse a read at EACH_QUORUM, and their default sees all such writes. */
     public static io.dotkv.proto.replication.v1.Consistency ofReads(Consistency level) {
         return of(level == Consistency.EACH_QUORUM ? Consistency.DEFAULT : level);
-    }
-
-    public static StoredRow.Leaf leaf(Leaf leaf) {
-        return new StoredRow.Leaf(
-                leaf.getDot().getNode(),
-                leaf.getDot().getBoot(),
-                leaf.getDot().getCounter(),
-                bytes(leaf.getPath()),
-                leaf.getTime(),
-                bytes(leaf.getPayload()),
-                leaf.getExpiresMillis() == 0
-                        ? Optional.empty()
-                        : Optional.of(Instant.ofEpochMilli(leaf.getExpiresMillis())),
-                leaf.getRenewedTime(),
-                leaf.getExpiryRole());
     }
 }

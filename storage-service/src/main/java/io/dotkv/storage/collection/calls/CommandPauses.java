@@ -6,6 +6,7 @@ import io.dotkv.commands.LatchRequest;
 import io.dotkv.kernel.ports.Clock;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.assigned.StorageState;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -32,7 +33,7 @@ public final class CommandPauses {
 
         /** @param holders the programs that may go on although they hold no latch here */
         public void renew(List<Long> holders) {
-            passing = Set.copyOf(holders);
+            passing = new LinkedHashSet<>(holders);
             untilNanos = clock.monotonicNanos() + LEASE_NANOS;
         }
 

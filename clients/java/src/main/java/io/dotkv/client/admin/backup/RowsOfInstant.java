@@ -1,7 +1,7 @@
 package io.dotkv.client.admin.backup;
 
+import io.dotkv.client.admin.storage.AsyncStorageAdmin;
 import io.dotkv.client.admin.storage.StoredRow;
-import io.dotkv.client.internal.Messages;
 import io.dotkv.proto.backup.v1.DescribeSourceResponse;
 import java.io.IOException;
 import java.time.Instant;
@@ -43,9 +43,7 @@ public final class RowsOfInstant implements AutoCloseable {
         try {
             for (int partition = 0; partition < partitions; partition++) {
                 instant.readOnce(partition, row -> {
-                    taker.accept(new StoredRow(
-                            Messages.bytes(row.getKey()),
-                            row.getLeavesList().stream().map(Messages::leaf).toList()));
+                    taker.accept(AsyncStorageAdmin.row(row.getKey(), row.getLeavesList()));
                     return true;
                 });
             }
