@@ -333,6 +333,9 @@ public final class BatchSender {
             if (flight.quorum.isReachedBy(each -> flight.applied.get(each) && flight.holders.get(each))) {
                 flights.remove(id);
                 enter(flight, Phase.STABLE, nowNanos);
+                if (!flight.asked.isEmpty()) {
+                    flight.batch.keepOnlyEncoded();
+                }
             }
         }
     }

@@ -12,6 +12,7 @@ import io.dotkv.kernel.encoding.Encoding;
 import io.dotkv.kernel.encoding.MalformedException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -40,10 +41,14 @@ public final class CommandBatch {
 
     private final BatchHeader header;
     private final long placement;
-    private final @Nullable PackedWrites writes;
+    private final boolean hasWrites;
+    private final long writtenBytes;
     private final @Nullable Segments segments;
     private final List<CallReceipt> receipts;
     private volatile @Nullable Bytes encoded;
+
+    /** Null if the batch has no writes, or {@linkplain #keepOnlyEncoded only their encoded form}. */
+    private volatile @Nullable PackedWrites decoded;
 
     /**
      * Stands for the writes of a program that are too many for the memory. They lie on the disk in numbered segments,
@@ -120,7 +125,9 @@ public final class CommandBatch {
         this.header = header;
         this.segments = segments;
         this.placement = placement;
-        this.writes = writes;
+        this.decoded = writes;
+        this.hasWrites = writes != null;
+        this.writtenBytes = writes == null ? 0 : writes.weightBytes();
         this.receipts = List.copyOf(receipts);
     }
 
@@ -143,7 +150,26 @@ public final class CommandBatch {
 
     /** The writes in the record itself. */
     public List<PackedWrites.Write> writes() {
+        PackedWrites writes = packed();
         return writes == null ? List.of() : writes.all();
+    }
+
+    private @Nullable PackedWrites packed() {
+        PackedWrites known = decoded;
+        try {
+            return known != null || !hasWrites ? known : decode(Objects.requireNonNull(encoded)).decoded;
+        } catch (MalformedException e) {
+            throw new IllegalStateException("a batch cannot read its own encoded form", e);
+        }
+    }
+
+    /**
+     * Frees the decoded writes, which take more memory than the encoded form. A call to a replica that hangs keeps the
+     * batch until its deadline, and counts only that form.
+     */
+    public void keepOnlyEncoded() {
+        encode();
+        decoded = null;
     }
 
     public List<CallReceipt> receipts() {
@@ -152,13 +178,13 @@ public final class CommandBatch {
 
     /** The batch as a recovery proposes it again. */
     public CommandBatch in(Term term) {
-        return new CommandBatch(header.in(term), placement, writes, segments, receipts);
+        return new CommandBatch(header.in(term), placement, packed(), segments, receipts);
     }
 
     /** About how much memory the batch holds, with its encoded form. */
     public long weightBytes() {
         long keyBytes = segments == null ? 0 : encode().length() + (long) KEY_BYTES * segments.keys.size();
-        return encode().length() + keyBytes + (writes == null ? 0 : writes.weightBytes());
+        return encode().length() + keyBytes + writtenBytes;
     }
 
     /**
@@ -173,7 +199,7 @@ public final class CommandBatch {
         if (known == null) {
             Bytes packed = segments != null
                     ? segments.encode()
-                    : writes == null ? Bytes.EMPTY : new PackedWrites(writes.all()).encode();
+                    : hasWrites ? new PackedWrites(writes()).encode() : Bytes.EMPTY;
             ByteWriter writer = new ByteWriter(32 + 4 * header.terms().size());
             writer.writeByte(segments == null ? WITH_WRITES : WITH_SEGMENTS);
             Encoding.writeDot(writer, new Dot(id().origin(), id().number()));
