@@ -44,7 +44,8 @@ import org.junit.jupiter.api.Test;
 /**
  * Two hundred clients send the same large request to nodes of the least memory, which is more than their heap holds.
  * Each gets its reply, no node ends, and all reservations return. Each command runs once in each {@link Wrapping} and
- * once on each {@link Way}. {@code -Ddotkv.large=REGEX} selects forms by their text.
+ * once on each {@link Way}. {@code -Ddotkv.large=REGEX} selects forms by their text, and {@code -Ddotkv.ways=REGEX}
+ * ways.
  */
 @Tag("acceptance")
 @Nodes(6)
@@ -53,6 +54,7 @@ final class LargeRequestsTest {
     private static final String COMMANDS = "large-commands.txt";
     private static final String RPCS = "large-rpcs.txt";
     private static final String SELECTED = System.getProperty("dotkv.large", Soak.IS_ON ? ".*" : "");
+    private static final String WAYS = System.getProperty("dotkv.ways", ".*");
 
     private static final Map<String, MethodDescriptor<?, ?>> METHODS = Stream.of(
                     ReplicationServiceGrpc.getServiceDescriptor(),
@@ -94,6 +96,9 @@ final class LargeRequestsTest {
             fill(cluster.node(1));
             assertFormsAreComplete(cluster.node(1));
             for (Way way : Way.values()) {
+                if (!way.name().matches(WAYS)) {
+                    continue;
+                }
                 List<RunningNode> nodes = homeFirst(cluster);
                 if (way == Way.BESIDE_A_STALLED_REPLICA) {
                     nodes.getLast().pause();

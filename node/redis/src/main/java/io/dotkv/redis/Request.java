@@ -8,6 +8,12 @@ import java.util.Locale;
 /** A command as a client has sent it: at least one word. */
 public record Request(List<Bytes> words) {
 
+    /**
+     * A request reserves this multiple of its size. A script copies its arguments, and a storage keeps each write in
+     * several forms until it is committed.
+     */
+    public static final int COPIES = 2;
+
     /** The first word in lower case. */
     public String name() {
         return new String(words.getFirst().array(), StandardCharsets.ISO_8859_1).toLowerCase(Locale.ROOT);

@@ -175,7 +175,7 @@ public final class ProgramHost {
             }
             NotBegun refusal = scripts.isEmpty() ? null : ports.scripts().admit(session, scripts, forwarded.scripts());
             MemoryAccount.Reservation held = databases.settings().memory().requests().new Reservation();
-            if (refusal != null || !enter(held, PROGRAM_BYTES + program.sizeBytes())) {
+            if (refusal != null || !enter(held, PROGRAM_BYTES + Request.COPIES * program.sizeBytes())) {
                 hostedProgram.end(Objects.requireNonNullElse(refusal, NotBegun.UNABLE));
                 return;
             }

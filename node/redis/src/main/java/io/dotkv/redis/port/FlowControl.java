@@ -2,6 +2,7 @@ package io.dotkv.redis.port;
 
 import io.dotkv.kernel.ClientMemory;
 import io.dotkv.kernel.MemoryAccount;
+import io.dotkv.redis.Request;
 import io.dotkv.security.BytesInFlight;
 import io.netty.channel.Channel;
 import java.util.concurrent.CompletableFuture;
@@ -84,10 +85,10 @@ final class FlowControl {
      */
     void update(long backlog, long part, long queued, BytesInFlight ofUser) {
         partBytes = part;
-        whole.resize(backlog > SMALL_BYTES ? backlog : 0);
-        if (hasRequestEnded || part + queued <= SMALL_BYTES || part + queued < arriving.bytes()) {
+        whole.resize(backlog > SMALL_BYTES ? Request.COPIES * backlog : 0);
+        if (hasRequestEnded || part + queued <= SMALL_BYTES || Request.COPIES * (part + queued) < arriving.bytes()) {
             stopWaiting();
-            arriving.resize(Math.min(arriving.bytes(), queued));
+            arriving.resize(Math.min(arriving.bytes(), Request.COPIES * queued));
             hasRequestEnded = false;
         }
         boolean pauses = backlog > MAX_BACKLOG_BYTES
@@ -106,11 +107,11 @@ final class FlowControl {
     }
 
     private boolean reserve(long bytes) {
-        if (bytes <= SMALL_BYTES || arriving.tryGrowTo(bytes)) {
+        if (bytes <= SMALL_BYTES || arriving.tryGrowTo(Request.COPIES * bytes)) {
             stopWaiting();
             return true;
         } else if (awaited == null || awaited.isDone()) {
-            awaited = arriving.growTo(bytes);
+            awaited = arriving.growTo(Request.COPIES * bytes);
             var _ = awaited.thenRunAsync(listener::granted, channel.eventLoop());
         }
         return false;

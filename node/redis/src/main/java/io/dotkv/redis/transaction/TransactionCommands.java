@@ -104,7 +104,7 @@ public final class TransactionCommands {
             throw new CommandException("EXECABORT Transaction discarded because of: " + Reply.OOM.text());
         }
         MemoryAccount.Reservation held = session.databases().settings().memory().requests().new Reservation();
-        held.resize(queue.sizeBytes());
+        held.resize(Request.COPIES * queue.sizeBytes());
         return session.caller().guard(run::start).whenComplete((_, _) -> held.release());
     }
 }

@@ -7,6 +7,7 @@ import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.ClientMemory;
 import io.dotkv.kernel.MemoryAccount;
+import io.dotkv.redis.Request;
 import io.dotkv.redis.resp.ReplyEncoder;
 import io.dotkv.security.BytesInFlight;
 import io.netty.buffer.ByteBuf;
@@ -124,7 +125,7 @@ class FlowControlTest {
         other.release();
         channel.runPendingTasks();
         assertThat(List.of(channel.isOpen(), channel.config().isAutoRead())).containsOnly(true);
-        assertThat(requests.heldBytes()).isEqualTo(MIB);
+        assertThat(requests.heldBytes()).isEqualTo(Request.COPIES * MIB);
     }
 
     @Test
