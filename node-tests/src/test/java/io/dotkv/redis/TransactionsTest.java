@@ -7,6 +7,7 @@ import io.dotkv.kernel.testkit.Until;
 import io.dotkv.launcher.RespClient;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -80,6 +81,37 @@ class TransactionsTest {
             assertThat(selected(client)).isEqualTo(7);
             assertThat(other.text("GET", key)).isEqualTo("2");
         }
+    }
+
+    /** The sizes are those of one call to the home, of replies beyond the first room, and of a call that is too long. */
+    @ParameterizedTest
+    @CsvSource({"8, 1, 150", "8, 30000, 40", "1100, 1, 4"})
+    void msetMgetAndDelAreAtomic(int count, int bytes, int rounds) {
+        List<String> keys = IntStream.range(0, count)
+                .mapToObj(at -> "whole" + count + "." + bytes + ":" + at)
+                .toList();
+        BiFunction<String, Stream<String>, Object[]> request =
+                (name, words) -> Stream.concat(Stream.of(name), words).toArray();
+
+        List<Object> seen = ofClients(
+                9,
+                0,
+                (number, client) -> IntStream.range(0, rounds)
+                        .mapToObj(round -> switch ((number + round) % 5) {
+                            case 0, 1 -> {
+                                String value = number + "." + round + "v".repeat(bytes);
+                                yield client.text(
+                                        request.apply("MSET", keys.stream().flatMap(key -> Stream.of(key, value))));
+                            }
+                            case 2 -> client.text(request.apply("DEL", keys.stream()));
+                            case 3 -> client.text(request.apply("EXISTS", keys.stream()));
+                            default ->
+                                new HashSet<>((List<?>) client.call(request.apply("MGET", keys.stream()))).size()
+                                        + " value";
+                        })
+                        .toList());
+
+        assertThat(seen).isSubsetOf("OK", "0", Integer.toString(count), "1 value");
     }
 
     @Test

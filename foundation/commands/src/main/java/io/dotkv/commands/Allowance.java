@@ -41,6 +41,9 @@ public final class Allowance {
     public static final Reply POSTPONED =
             new Reply.Failed("ERR the command was not run, because an earlier one on its key was too long");
 
+    /** The only reply to a whole call whose commands cannot all run in one step. None of them has run. */
+    public static final Reply.Failed NOT_WHOLE = new Reply.Failed("ERR the commands cannot run in one step");
+
     /**
      * If one very large item takes the total beyond {@link #MAX_BYTES}, all other items together may have this many
      * bytes. That is enough for the other elements in the reply of a scan, and for the name of a field.

@@ -18,7 +18,10 @@ public enum Feature {
     SEGMENTS(9),
 
     /** Homes that pause together, and keep their rows of that instant for a backup. */
-    PINS(9);
+    PINS(9),
+
+    /** Calls whose commands all run in one step, or not at all. */
+    WHOLE_CALLS(9);
 
     /** The format of this build. No feature and no data folder has a later one. */
     public static final int CURRENT_FORMAT = 9;

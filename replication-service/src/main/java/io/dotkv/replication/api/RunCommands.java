@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * @param needsDeltas whether the result of each change must have its {@linkplain Executed#delta delta}
  * @param maxReplyBytes the memory that the caller has reserved for the replies. A command with a larger reply may fail
  *     with {@link Failure.NeedsRoom}, and no later write has then begun
+ * @param isWhole whether the commands must all run in one step, as {@link Requests.Execute.Option#WHOLE} says. There may
+ *     then be {@value #MAX_WHOLE_COMMANDS} of them
  */
 public record RunCommands(
         List<? extends KeyRequest> requests,
@@ -45,13 +47,16 @@ public record RunCommands(
         long deadlineNanos,
         @Nullable ProgramEpochs epochs,
         boolean needsDeltas,
-        long maxReplyBytes)
+        long maxReplyBytes,
+        boolean isWhole)
         implements Operation<List<Result<Executed>>> {
 
     public static final long LATCH_MILLIS = Requests.Execute.LATCH_MILLIS;
 
     /** The most commands of one operation. */
     public static final int MAX_COMMANDS = 256;
+
+    public static final int MAX_WHOLE_COMMANDS = 1_024;
 
     /** For a caller that has reserved nothing for the replies. */
     public RunCommands(
@@ -78,7 +83,8 @@ public record RunCommands(
                 deadlineNanos,
                 epochs,
                 needsDeltas,
-                Long.MAX_VALUE);
+                Long.MAX_VALUE,
+                false);
     }
 
     public RunCommands(
@@ -117,7 +123,8 @@ public record RunCommands(
                 deadlineNanos,
                 epochs,
                 needsDeltas,
-                maxReplyBytes);
+                maxReplyBytes,
+                isWhole);
     }
 
     public RunCommands retry(boolean marked) {
@@ -133,7 +140,8 @@ public record RunCommands(
                 deadlineNanos,
                 epochs,
                 needsDeltas,
-                maxReplyBytes);
+                maxReplyBytes,
+                isWhole);
     }
 
     /** Whether the caller has reserved memory for the replies. Otherwise the coordinator does, and waits for it. */
@@ -159,7 +167,8 @@ public record RunCommands(
                 deadlineNanos,
                 epochs,
                 needsDeltas,
-                bytes);
+                bytes,
+                isWhole);
     }
 
     @Override

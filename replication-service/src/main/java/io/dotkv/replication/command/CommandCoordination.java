@@ -56,6 +56,9 @@ final class CommandCoordination {
     /** Commands begin only in the first tenth of the time until the deadline, so each has nearly all of that time. */
     private static final int BEGINNING_PARTS = 10;
 
+    static final Result<Executed> NOT_WHOLE =
+            new Result.Done<>(new Executed(Allowance.NOT_WHOLE, Executed.Effect.NONE, 0));
+
     private static final String NO_ANSWER = "no answer";
     private static final String NO_HOME = "its replicas have not agreed on a home that this node reaches";
     private static final Result<Executed> UNCONFIRMED = new Result.Unknown<>(
@@ -348,6 +351,7 @@ final class CommandCoordination {
                 || (results.size() >= Math.max(1, sequence.required())
                         && route.doubtful() == 0
                         && (hasFailed
+                                || sequence.operation().isWhole()
                                 || !keysOfLong.isEmpty()
                                 || replyBytes
                                         >= Math.min(
@@ -381,10 +385,14 @@ final class CommandCoordination {
             // The lost call had no epoch, and so no receipt. A batch recognises only the retries of clients.
             trouble = "its partition has got further replicas before it was answered";
             fail(notDone(), 0);
+        } else if (node != null
+                && mustBeWhole()
+                && (needsCatchUp(partition, node, command) || runLength(node) < commands.size())) {
+            results.add(NOT_WHOLE);
         } else if (node != null) {
             return needsCatchUp(partition, node, command)
                     ? new CommandEffect.CatchUp(node, command.key(), idToAskFor(command))
-                    : execute(node, route.knowsExpiry(node) ? 1 : runLength(node), false);
+                    : execute(node, route.knowsExpiry(node) && !mustBeWhole() ? 1 : runLength(node), false);
         } else if (hasEpochs && home == null) {
             trouble = NO_HOME;
             return new CommandEffect.AwaitHome(partition);
@@ -407,6 +415,11 @@ final class CommandCoordination {
                     0);
         }
         return null;
+    }
+
+    /** Writes that may have run in a call without an epoch are settled one by one, like any others. */
+    private boolean mustBeWhole() {
+        return sequence.operation().isWhole() && results.isEmpty() && route.doubtful() == 0;
     }
 
     private boolean followsLong(KeyRequest command) {
@@ -561,6 +574,7 @@ final class CommandCoordination {
                 .in(epoch)
                 .withIf(isBatched, Option.BATCHED)
                 .withIf(isBatched && !sequence.isStaged() && targets.allowsFolding(sequence.operation()), Option.FOLDS)
+                .withIf(mustBeWhole(), Option.WHOLE)
                 .withIf(route.acceptsLag(), Option.ACCEPTS_LAG)
                 .withIf(targets.isLocal(), Option.LOCAL)
                 .withIf(hasAsked, Option.HAS_ASKED)

@@ -84,7 +84,10 @@ sealed interface CommandPath {
                 return new Sequence(requests.size());
             }
             return first.action() == LatchRequest.Action.ACQUIRE ? new LatchesInOrder() : new LatchesSideBySide();
-        } else if (targets.hasCommonHome() || operation.mayBeRetry() || new CommandSequence(operation, 1).isAtomic()) {
+        } else if (targets.hasCommonHome()
+                || operation.isWhole()
+                || operation.mayBeRetry()
+                || new CommandSequence(operation, 1).isAtomic()) {
             return new Sequence(1);
         }
         // A split must first acquire latches, which costs a round trip. With only two commands, it would save no time.

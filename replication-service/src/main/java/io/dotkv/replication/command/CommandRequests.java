@@ -31,6 +31,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -93,6 +94,11 @@ public final class CommandRequests {
                     new Failure(
                             Failure.Reason.UPGRADE_UNFINISHED,
                             "The command was not done: some nodes run an older release, which does not know it. Finish the upgrade."));
+        }
+        if (operation.isWhole()
+                && (!topology.supports(Feature.WHOLE_CALLS)
+                        || requests.size() < asked.requests().size())) {
+            return CompletableFuture.completedFuture(new Result.Done<>(List.of(CommandCoordination.NOT_WHOLE)));
         }
         TopologyTargets targets = new TopologyTargets(topology, operation.level(), lag, homes);
         boolean maySkipAdmission =

@@ -47,6 +47,8 @@ class ProgramFaultsTest {
             new Sample("RPUSH @a x y", "RENAME @a @b", "LLEN @a;LLEN @b", "0 2"),
             new Sample("GET @a", "MSETNX @a 1 @b 2", "MGET @a @b", "1 1 2"),
             new Sample("GET @a", "MSET @a 1 @b 2;DEL @a", "MGET @a @b", "1 nil 2"),
+            new Sample("MSET @a 1 @b 2", "DEL @a @b @c", "EXISTS @a @b", "2 0"),
+            new Sample("RPUSH @a " + "x ".repeat(99) + "x;SET @b 2", "DEL @a @b @c", "EXISTS @a @b", "2 0"),
             new Sample("GET @a", "MSET {@}a 1 {@}b 2", "MGET {@}a {@}b", "1 2"),
             new Sample("GET @a", "SELECT 3;FLUSHDB", "GET @a", "nil"));
 

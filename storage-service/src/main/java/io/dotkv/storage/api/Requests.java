@@ -466,7 +466,14 @@ public final class Requests {
             /**
              * The coordinator needs no deltas. So the home may fold the changes of a key in a batch into one write.
              */
-            FOLDS
+            FOLDS,
+
+            /**
+             * All commands run in one step and at one instant, or the answer is {@link
+             * io.dotkv.commands.Allowance#NOT_WHOLE}. They all read or all write. The answer to reads may still end
+             * early, as when the replies are large.
+             */
+            WHOLE
         }
 
         /**

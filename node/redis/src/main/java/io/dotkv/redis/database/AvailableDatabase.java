@@ -6,6 +6,8 @@ import io.dotkv.commands.Executed;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
+import io.dotkv.kernel.MemoryAccount;
+import io.dotkv.kernel.MemoryAccount.Reservation;
 import io.dotkv.replication.api.Access;
 import io.dotkv.replication.api.RunCommands;
 import java.util.List;
@@ -65,6 +67,30 @@ final class AvailableDatabase implements Database {
         return batches(caller, scope)
                 ? enqueue(caller, List.of(scoped)).thenApply(List::getFirst)
                 : runAlone(caller, scoped);
+    }
+
+    @Override
+    public CompletionStage<Reply> runWhole(Requester caller, Scope scope, KeyProgram program) {
+        if (scope.keys().size() < 2 || !pathOf(scope).hasHome()) {
+            return run(caller, scope, program);
+        }
+        WholeCall call = new WholeCall(databases, number, caller);
+        return call.carryOut(program)
+                .thenCompose(reply -> call.isDeclined()
+                        ? runDeclined(caller, scope, program)
+                        : CompletableFuture.completedFuture(reply));
+    }
+
+    /** Such commands take turns, so that they do not each hold a part of the latches that a storage has. */
+    private CompletionStage<Reply> runDeclined(Requester caller, Scope scope, KeyProgram program) {
+        SortedMap<Bytes, Bytes> groups = scope.groups();
+        if (groups.size() > ProgramPath.MAX_LATCHED_GROUPS) {
+            return run(caller, scope, program);
+        }
+        MemoryAccount.Reservation latches = databases.declinedLatches().new Reservation();
+        return caller.onScheduler(latches.growTo(scope.keys().size()))
+                .thenCompose(_ -> runLatched(caller, pathOf(scope), groups, limitingSpills(_ -> program), MAX_RUNS))
+                .whenComplete((_, _) -> latches.release());
     }
 
     @Override
@@ -260,7 +286,7 @@ final class AvailableDatabase implements Database {
 
     private CompletionStage<List<Executed>> sendAtOnce(
             Requester caller, List<Command> commands, long instantMillis, @Nullable String origin) {
-        return new CommandSender(databases, number, caller, 0, null)
+        return new CommandSender(databases, number, caller, 0, null, false)
                 .send(commands, instantMillis, null)
                 .thenApply(all -> {
                     for (int at = 0; at < all.size(); at++) {

@@ -33,13 +33,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param holder the number that identifies the program's latches; 0 outside of programs
  * @param epochs null outside of programs
+ * @param isWhole whether it sends the calls of a {@link WholeCall}
  */
 record CommandSender(
         Databases databases,
         int database,
         Requester caller,
         long holder,
-        @Nullable ProgramEpochs epochs) {
+        @Nullable ProgramEpochs epochs,
+        boolean isWhole) {
 
     private static final long CALL_BYTES = 640 << 10;
 
@@ -106,7 +108,7 @@ record CommandSender(
         private void call(List<? extends KeyRequest> requests) {
             sender.caller.room().called();
             sender.caller.start(sender.operation(requests, instantMillis, staged), result -> {
-                if (maySplit(requests, result)) {
+                if (!sender.isWhole && maySplit(requests, result)) {
                     call(firstHalf(requests));
                 } else {
                     take(requests, result);
@@ -140,7 +142,7 @@ record CommandSender(
 
     /** The sender for the commands of another client in the same program. */
     CommandSender of(Requester other) {
-        return new CommandSender(databases, database, other, holder, epochs);
+        return new CommandSender(databases, database, other, holder, epochs, isWhole);
     }
 
     /**
@@ -196,7 +198,8 @@ record CommandSender(
                 caller.needsDeltas(),
                 requests.getFirst() instanceof LatchRequest
                         ? Long.MAX_VALUE
-                        : caller.room().leftBytes());
+                        : caller.room().leftBytes(),
+                isWhole);
     }
 
     /**

@@ -31,6 +31,11 @@ public interface Database {
 
     CompletionStage<Reply> run(Requester caller, Scope scope, KeyProgram program);
 
+    /** Runs a separable program that makes one call of its keyspace, atomically if its keys have one home. */
+    default CompletionStage<Reply> runWhole(Requester caller, Scope scope, KeyProgram program) {
+        return run(caller, scope, program);
+    }
+
     /** Whether a script or transaction may share its commit with others whose keys have the same home. */
     default boolean batches(Requester caller, Scope scope) {
         return false;

@@ -44,6 +44,7 @@ public final class Databases {
     private final DatabaseSettings settings;
     private final List<Database> all;
     private final MemoryAccount passes = new MemoryAccount(0);
+    private final MemoryAccount declinedLatches = new MemoryAccount(ProgramPath.MAX_LATCHED_GROUPS);
     private final AtomicInteger clients = new AtomicInteger();
     private final Listeners listeners;
     private volatile @Nullable CommandHome home;
@@ -219,6 +220,11 @@ public final class Databases {
     /** Has room for one holder at a time; see {@link ReplyRoom}. */
     MemoryAccount passes() {
         return passes;
+    }
+
+    /** Counts the keys of the commands that take latches because their {@link WholeCall} was declined. */
+    MemoryAccount declinedLatches() {
+        return declinedLatches;
     }
 
     /** What each client may hold of replies without a reservation, so that small requests never wait for large ones. */

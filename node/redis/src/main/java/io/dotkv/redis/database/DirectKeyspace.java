@@ -95,7 +95,7 @@ class DirectKeyspace implements Keyspace {
                     if (from == commands.size()) {
                         return CompletableFuture.completedFuture(false);
                     }
-                    int to = Database.endOfCall(commands, from);
+                    int to = endOfCall(commands, from);
                     return sender.send(commands.subList(from, to), origin).thenApply(some -> {
                         some.forEach(each -> replies.add(replyOf(each)));
                         return true;
@@ -103,6 +103,11 @@ class DirectKeyspace implements Keyspace {
                 })
                 .whenComplete((_, _) -> replies.release())
                 .thenApply(_ -> replies.list());
+    }
+
+    /** The exclusive end index of the commands that the sender gets at once. */
+    int endOfCall(List<Command> commands, int from) {
+        return Database.endOfCall(commands, from);
     }
 
     @Override

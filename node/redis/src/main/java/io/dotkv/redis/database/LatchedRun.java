@@ -88,7 +88,7 @@ final class LatchedRun {
     LatchedRun(Databases databases, int database, Requester caller, ProgramPath path, DeadlockHistory deadlocks) {
         this.epochs = new ProgramEpochs();
         this.sender =
-                new CommandSender(databases, database, caller, caller.newId().high() | 1, epochs);
+                new CommandSender(databases, database, caller, caller.newId().high() | 1, epochs, false);
         this.path = path;
         this.caller = caller;
         this.clock = databases.clock();

@@ -44,11 +44,17 @@ final class EachKeyCommands {
                     .thenCompose(_ -> sum(verb, request.after(0), keyspace))
                     .thenApply(Reply::of);
             table.add(CommandSpec.program(
-                    name, -2, ALL, sum, verb.writes() ? Flag.WRITE : Flag.READONLY, Flag.SEPARABLE));
+                    name, -2, ALL, sum, verb.writes() ? Flag.WRITE : Flag.READONLY, Flag.SEPARABLE, Flag.WHOLE));
         }
         table.add(CommandSpec.program(
-                "mget", -2, ALL, (_, request, keyspace) -> get(request, keyspace), Flag.READONLY, Flag.SEPARABLE));
-        table.add(CommandSpec.program("mset", -3, PAIRS, EachKeyCommands::set, Flag.WRITE, Flag.SEPARABLE));
+                "mget",
+                -2,
+                ALL,
+                (_, request, keyspace) -> get(request, keyspace),
+                Flag.READONLY,
+                Flag.SEPARABLE,
+                Flag.WHOLE));
+        table.add(CommandSpec.program("mset", -3, PAIRS, EachKeyCommands::set, Flag.WRITE, Flag.SEPARABLE, Flag.WHOLE));
         table.add(CommandSpec.program("msetnx", -3, PAIRS, EachKeyCommands::setIfAllAbsent, Flag.WRITE));
         table.add(CommandSpec.program("msetex", -4, COUNTED_PAIRS, EachKeyCommands::setWithOptions, Flag.WRITE));
     }

@@ -45,7 +45,9 @@ public record CommandSpec(
         /** Runs a script, whose text or name is the first argument. */
         SCRIPT,
         /** Treats each key by itself, so the keys may have different hash tags. It is atomic only within one tag. */
-        SEPARABLE
+        SEPARABLE,
+        /** A separable command that sends all its steps at once, and so is atomic also if its keys have one home. */
+        WHOLE
     }
 
     public CommandSpec(String name, int arity, Set<Flag> flags, KeyPositions keys, Handler handler) {

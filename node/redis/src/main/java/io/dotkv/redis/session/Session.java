@@ -430,7 +430,9 @@ public final class Session {
                 KeyProgram program = keyspace -> startInside(keyspace, command, request);
                 yield command.has(CommandSpec.Flag.SCRIPT)
                         ? runProgram(new ClientProgram(database(), request), selected, scope, program)
-                        : selected.run(caller, scope, program);
+                        : command.has(CommandSpec.Flag.WHOLE)
+                                ? selected.runWhole(caller, scope, program)
+                                : selected.run(caller, scope, program);
             }
         };
     }

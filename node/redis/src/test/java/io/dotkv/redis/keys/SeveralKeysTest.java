@@ -1,5 +1,8 @@
 package io.dotkv.redis.keys;
 
+import java.time.Duration;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.dotkv.commands.Command;
 import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
@@ -68,6 +71,34 @@ class SeveralKeysTest {
     @ValueSource(ints = {0, 1})
     void eachCommandGetsItsReply(int database) {
         redis.client(1, database).expect(DIALOGUE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MSET a 1 b 2 c 3, OK", "MGET a b c, '[null, null, null]'", "DEL a b c, 0", "EXISTS {t}a {t}b, 0"})
+    void aCommandOnEachKeyIsOneOperation(String request, String reply) {
+        SessionClient client = redis.client(1, 0);
+        redis.pass(Duration.ofMinutes(1));
+        int before = redis.operations(1);
+
+        client.expect(request + " > " + reply);
+
+        assertThat(redis.operations(1) - before).isEqualTo(1);
+    }
+
+    @Test
+    void aDeleteWithALargeCollectionCommitsOnce() {
+        SessionClient client = redis.client();
+        client.expect("RPUSH large" + " x".repeat(500) + " > 500");
+        client.expect("SET small 1 > OK");
+        int before = redis.commits();
+        redis.undoCommitAfter(0);
+
+        client.expect("DEL small large absent > 2");
+
+        assertThat(redis.commits() - before)
+                .as("one that was undone, and its repeat")
+                .isEqualTo(2);
+        client.expect("EXISTS small large > 0");
     }
 
     /** Each key is read by pages of 1,000, and in database 0 is stored by element. */

@@ -1,5 +1,6 @@
 package io.dotkv.storage.collection.calls;
 
+import com.google.common.collect.Iterables;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.KeyRequest;
@@ -27,6 +28,8 @@ import io.dotkv.storage.commit.HomeBatches;
 import io.dotkv.storage.hold.Holders;
 import io.dotkv.storage.hold.Holds;
 import io.dotkv.storage.program.StagedPrograms;
+import io.dotkv.storage.replica.Replica;
+import io.dotkv.storage.replica.ReplicaView;
 import io.dotkv.storage.replica.store.DamagedRowException;
 import io.dotkv.storage.replica.store.NotServedException;
 import java.util.ArrayList;
@@ -193,8 +196,39 @@ public final class CommandCalls {
      * @param done gets their executions
      * @return whether it has stopped at a row that is not in memory
      */
-    @SuppressWarnings("ReferenceEquality")
     private boolean runAtOnce(StorageState state, Requests.Execute request, List<Execution> done, boolean cachedOnly) {
+        return request.mode().has(Requests.Execute.Option.WHOLE)
+                ? readWhole(state, request, done, cachedOnly)
+                : runFirst(state, request, done, cachedOnly, 0);
+    }
+
+    /**
+     * Reads all keys of a whole call, or none. The reads show one instant if none of their replicas has begun or ended
+     * a write meanwhile, each of which gives the replica a new view.
+     */
+    @SuppressWarnings("ReferenceEquality")
+    private boolean readWhole(StorageState state, Requests.Execute request, List<Execution> done, boolean cachedOnly) {
+        record Seen(Replica replica, ReplicaView view) {}
+        List<Seen> before = new ArrayList<>(request.requests().size());
+        long nowMillis = 0;
+        for (KeyRequest read : request.requests()) {
+            if (!(CommandTask.find(state, request, read.key()) instanceof StorageState.Found found)) {
+                return false;
+            }
+            before.add(new Seen(found.replica(), found.replica().reading()));
+            nowMillis = Math.max(nowMillis, CommandSteps.commandMillis(found));
+        }
+        boolean isCold = runFirst(state, request, done, cachedOnly, nowMillis);
+        if (done.size() < before.size() || Iterables.any(before, seen -> seen.replica.reading() != seen.view)) {
+            done.clear();
+        }
+        return isCold;
+    }
+
+    /** @param wholeMillis the wall time of all commands; 0 for the present one of each */
+    @SuppressWarnings("ReferenceEquality")
+    private boolean runFirst(
+            StorageState state, Requests.Execute request, List<Execution> done, boolean cachedOnly, long wholeMillis) {
         ReplyLimit replies = new ReplyLimit(request.maxReplyBytes());
         done.forEach(replies::add);
         while (done.size() < request.requests().size()) {
@@ -205,7 +239,7 @@ public final class CommandCalls {
             }
             CommandId id = request.id().plus(done.size());
             Reply reply = switch (next) {
-                case Command command -> readAtOnce(found, request, command, id, cachedOnly);
+                case Command command -> readAtOnce(found, request, command, id, cachedOnly, wholeMillis);
                 case LatchRequest latch -> latchAtOnce(found, request.holder(), latch);
             };
             if (reply == NOT_IN_MEMORY) {
@@ -255,7 +289,12 @@ public final class CommandCalls {
      * miss both.
      */
     private @Nullable Reply readAtOnce(
-            StorageState.Found found, Requests.Execute request, Command command, CommandId id, boolean cachedOnly) {
+            StorageState.Found found,
+            Requests.Execute request,
+            Command command,
+            CommandId id,
+            boolean cachedOnly,
+            long wholeMillis) {
         if (request.holder() != 0 || needsShard(command)) {
             return null;
         }
@@ -272,7 +311,9 @@ public final class CommandCalls {
             if (row == null) {
                 return NOT_IN_MEMORY;
             }
-            long nowMillis = CommandSteps.instantOf(request, CommandSteps.commandMillis(found), 0);
+            long nowMillis = wholeMillis != 0
+                    ? wholeMillis
+                    : CommandSteps.instantOf(request, CommandSteps.commandMillis(found), 0);
             return row.leaves().size() > CommandRunner.SMALL_LEAVES
                             || LargeCollections.hasHead(row)
                             || (EarlyExpiries.areIn(row, nowMillis) && CommandSteps.marksExpiries(request, found))

@@ -47,6 +47,12 @@ final class CommandSteps {
     /** Whether the present command is a read that has to mark {@link EarlyExpiries}. */
     private boolean marksExpired;
 
+    /** The wall time of all commands of a whole call; 0 for other calls. */
+    private long wholeMillis;
+
+    /** Whether the commands of a whole call may add data. The first one decides that for all. */
+    private boolean mayWholeAdd;
+
     CommandSteps(Requests.Execute request, CommandTask.Shared shared, boolean mayAdd) {
         this.request = request;
         this.shared = shared;
@@ -56,6 +62,13 @@ final class CommandSteps {
     /** @param open the batch that takes the changes; null unless the call is batched */
     void beginTurn(@Nullable TentativeBatch open) {
         batch = open;
+    }
+
+    /** Begins a whole call, which has passed its {@link WholeCheck}. */
+    void runAllAt(long nowMillis) {
+        wholeMillis = nowMillis;
+        mayWholeAdd =
+                mayAdd && shared.caches().admits(request.requests().getFirst().key());
     }
 
     /** Whether a command has seen or made a change of that batch. */
@@ -84,6 +97,14 @@ final class CommandSteps {
     /** What the last request has to wait for. */
     Blocker blocker() {
         return Objects.requireNonNull(blocker);
+    }
+
+    /**
+     * A latch can be acquired on another thread while a whole call writes, and must not stop it halfway. The holder of
+     * that latch reads through the shard, and so after the call.
+     */
+    private boolean hasPassedHolders(Command command) {
+        return wholeMillis != 0 && command.writes();
     }
 
     private boolean isUndoable(Command command) {
@@ -165,7 +186,9 @@ final class CommandSteps {
         if (batch != null) {
             return inBatch(batch, command, id, found, nowNanos);
         }
-        blocker = holders.enter(holds, accessOf(command), request.holder(), isUndoable(command), nowNanos);
+        blocker = hasPassedHolders(command)
+                ? null
+                : holders.enter(holds, accessOf(command), request.holder(), isUndoable(command), nowNanos);
         if (blocker != null) {
             return null;
         }
@@ -211,11 +234,13 @@ final class CommandSteps {
         Replica replica = found.replica();
         Holds holds = replica.holds();
         Key key = command.key();
-        blocker = request.mode().mayBeRetry() && open.hasAttemptOf(id.toString())
-                ? open.program()
-                : shared.programs()
-                        .holders()
-                        .enter(holds, accessOf(command), request.holder(), open.program(), nowNanos);
+        blocker = hasPassedHolders(command)
+                ? null
+                : request.mode().mayBeRetry() && open.hasAttemptOf(id.toString())
+                        ? open.program()
+                        : shared.programs()
+                                .holders()
+                                .enter(holds, accessOf(command), request.holder(), open.program(), nowNanos);
         if (blocker != null) {
             return null;
         } else if (writes(command) && !open.mayWriteAt(replica)) {
@@ -255,7 +280,7 @@ final class CommandSteps {
             return earlier;
         }
         shard.allowPauses(replica);
-        long nowMillis = commandMillis(found);
+        long nowMillis = wholeMillis != 0 ? wholeMillis : commandMillis(found);
         CommandRunner.Attempt attempt = new CommandRunner.Attempt(
                 id,
                 request.mode(),
@@ -265,7 +290,7 @@ final class CommandSteps {
                         ? ListedKeys.instantAt(found, nowMillis)
                         : instantOf(request, nowMillis, TimeUnit.NANOSECONDS.toMillis(heldNanos)),
                 nowMillis,
-                mayAdd && shared.caches().admits(command.key()),
+                wholeMillis != 0 ? mayWholeAdd : mayAdd && shared.caches().admits(command.key()),
                 marksExpiries(request, found)
                         ? new EarlyExpiries.OtherHomes(
                                 () -> reachedMillis(found),
@@ -344,7 +369,9 @@ final class CommandSteps {
             CommandRunner.Attempt attempt,
             StagedProgram program,
             OpenKeys keys) {
-        if (command.writes() && !shared.programs().hasRoomFor(program)) {
+        if (command.writes()
+                && !(wholeMillis != 0 && hasJoined)
+                && !shared.programs().hasRoomFor(program)) {
             throw new NotServedException(Refusal.Reason.OVERLOADED, "scripts and transactions hold too much memory");
         }
         Replica replica = found.replica();

@@ -1,6 +1,7 @@
 package io.dotkv.storage.collection.calls;
 
 import com.google.common.collect.Iterables;
+import io.dotkv.commands.Allowance;
 import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.LatchRequest;
 import io.dotkv.commands.Reply;
@@ -33,6 +34,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -53,6 +55,9 @@ final class CommandTask implements Task {
     /** Larger replies do not wait for a group, which would hold all their memory at once. */
     private static final long GROUPED_BYTES = 64 << 10;
 
+    /** A whole call holds no key while it waits, so some key could always be busy. Its sender then takes latches. */
+    private static final int MAX_WHOLE_WAITS = 8;
+
     private final StorageState.Found first;
     private final Requests.Execute request;
     private final Shared shared;
@@ -67,6 +72,7 @@ final class CommandTask implements Task {
     private @Nullable Blocker awaited;
 
     private long latchExpiriesBeforeWait;
+    private int waits;
 
     record Shared(
             Quarantine quarantine,
@@ -205,16 +211,23 @@ final class CommandTask implements Task {
         }
         TentativeBatch batch = request.mode().isBatched() ? shared.batches.batchFor(first) : null;
         steps.beginTurn(batch);
+        boolean isWhole = request.mode().has(Requests.Execute.Option.WHOLE);
+        if (isWhole && !beginWhole(batch)) {
+            return null;
+        }
+        boolean mayStop = !isWhole || !request.requests().getFirst().writes();
         Refusal refusal = null;
         long bytes = 0;
         ReplyLimit replies = new ReplyLimit(request.maxReplyBytes());
         long receiptBytes = 0;
         int work = 0;
-        while (done.size() < request.requests().size()
-                && bytes < ReplyLimit.ANSWER_BYTES
-                && work < Requests.Execute.STEPS) {
+        while (done.size() < request.requests().size()) {
             KeyRequest command = request.requests().get(done.size());
-            if (replies.isReached() || (ticket != null && !ReceiptReplies.hasRoomFor(command, replies.bytes()))) {
+            if (mayStop
+                    && (bytes >= ReplyLimit.ANSWER_BYTES
+                            || work >= Requests.Execute.STEPS
+                            || replies.isReached()
+                            || (ticket != null && !ReceiptReplies.hasRoomFor(command, replies.bytes())))) {
                 break;
             }
             StorageState.Lookup lookup = find(state, request, command.key());
@@ -244,9 +257,7 @@ final class CommandTask implements Task {
         if (done.isEmpty() && refusal != null) {
             answer.complete(Outcome.refused(refusal));
         } else if (done.isEmpty()) {
-            awaited = steps.blocker();
-            latchExpiriesBeforeWait = state.latchExpiries();
-            awaited.await(this::resume);
+            await(steps.blocker());
         } else if (batch != null && steps.hasJoined()) {
             first.shard().holdReplies(replies.bytes());
             answerAfter(batch, receiptBytes);
@@ -259,6 +270,27 @@ final class CommandTask implements Task {
             answerDone();
         }
         return steps.awaitsBatch() ? first.replica() : null;
+    }
+
+    /** Returns false if the call has been answered, or waits. */
+    private boolean beginWhole(@Nullable TentativeBatch batch) {
+        switch (WholeCheck.of(request, first.state(), shards, shared.programs.holders(), batch)) {
+            case WholeCheck.Runs(long nowMillis) -> {
+                steps.runAllAt(nowMillis);
+                return true;
+            }
+            case WholeCheck.Waits(Blocker blocker) when waits < MAX_WHOLE_WAITS -> await(blocker);
+            case WholeCheck.Waits _, WholeCheck.Declined _ ->
+                answer.complete(Outcome.done(List.of(Execution.unchanged(Allowance.NOT_WHOLE))));
+        }
+        return false;
+    }
+
+    private void await(Blocker blocker) {
+        awaited = blocker;
+        waits++;
+        latchExpiriesBeforeWait = first.state().latchExpiries();
+        blocker.await(this::resume);
     }
 
     /** A call whose batch is void has changed nothing, so its coordinator may send it again. */
@@ -313,16 +345,26 @@ final class CommandTask implements Task {
         return command.argumentCount() + (delta == null ? 0 : delta.parts().size());
     }
 
-    /** Runs the next request and keeps its execution, unless it has to wait. Returns its refusal, or null. */
-    private @Nullable Refusal run(StorageState.Found found, Actor own) {
+    /** Why a replica that was found runs no request of this call; null if it does. The storage must have a boot. */
+    static @Nullable Refusal refusalAt(StorageState.Found found, Requests.Execute request) {
         Replica replica = found.replica();
-        StorageState state = first.state();
+        StorageState state = found.state();
+        Actor own = Objects.requireNonNull(state.actor());
         if (replica.isAbandoned()) {
             return state.notHeld(replica.partition());
         } else if (request.placement() < replica.placement()) {
             return state.stale(request.placement(), replica.placement());
-        } else if (replica.maintenance().isRetired(own)) {
-            return state.superseded(own);
+        }
+        return replica.maintenance().isRetired(own) ? state.superseded(own) : null;
+    }
+
+    /** Runs the next request and keeps its execution, unless it has to wait. Returns its refusal, or null. */
+    private @Nullable Refusal run(StorageState.Found found, Actor own) {
+        Replica replica = found.replica();
+        StorageState state = first.state();
+        Refusal refusal = refusalAt(found, request);
+        if (refusal != null) {
+            return refusal;
         }
         try {
             Execution execution = steps.run(done.size(), found, own);

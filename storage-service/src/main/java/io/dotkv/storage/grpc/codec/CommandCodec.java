@@ -49,6 +49,7 @@ public final class CommandCodec {
                 .setLocal(request.mode().has(Requests.Execute.Option.LOCAL))
                 .setHasAsked(request.mode().has(Requests.Execute.Option.HAS_ASKED))
                 .setDoubtsDeadlines(request.mode().has(Requests.Execute.Option.MAY_LACK_EXPIRY))
+                .setWhole(request.mode().has(Option.WHOLE))
                 .setUndoable(request.mode().isUndoable())
                 .setTakesPayloadArguments(true)
                 .setTimeoutMicros(TimeLimits.microsLeft(request.deadlineNanos(), nowNanos));
@@ -89,6 +90,7 @@ public final class CommandCodec {
                 .withIf(request.getAcceptsLag(), Option.ACCEPTS_LAG)
                 .withIf(request.getBatched(), Option.BATCHED)
                 .withIf(request.getFolds() && request.getBatched(), Option.FOLDS)
+                .withIf(request.getWhole(), Option.WHOLE)
                 .withIf(request.getLocal(), Option.LOCAL)
                 .withIf(request.getHasAsked(), Option.HAS_ASKED)
                 .withIf(request.getDoubtsDeadlines(), Option.MAY_LACK_EXPIRY);
