@@ -26,8 +26,6 @@ import java.util.stream.Stream;
  */
 record EndPop(List<Key> sources, End end, long count) implements Pop {
 
-    private static final int MAX_SOURCES = 1_024;
-
     @SuppressWarnings("ImmutableEnumChecker")
     enum End {
         LEFT(Verbs.LPOP),
@@ -60,8 +58,6 @@ record EndPop(List<Key> sources, End end, long count) implements Pop {
     }
 
     static EndPop of(List<Bytes> names, End end, long count) {
-        CommandException.unless(
-                names.size() <= MAX_SOURCES, "ERR a pop takes at most 1024 keys; spread the keys over several clients");
         return new EndPop(names.stream().map(KeyNames::keyOf).distinct().toList(), end, count);
     }
 

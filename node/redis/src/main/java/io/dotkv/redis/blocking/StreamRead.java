@@ -1,5 +1,7 @@
 package io.dotkv.redis.blocking;
 
+import com.google.common.collect.ImmutableListMultimap;
+import com.google.common.collect.Multimaps;
 import io.dotkv.commands.Allowance;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.Command;
@@ -38,14 +40,19 @@ final class StreamRead implements Pop {
 
     private final StreamRequest asked;
     private final List<Key> sources;
+
+    /** The places of each stream in the command, which can name a stream twice. */
+    private final ImmutableListMultimap<Key, Integer> placesOf;
+
     private volatile List<Bytes> ids;
     /** What {@code XREAD} has found in each stream, once it has entries for a small reply. */
     private volatile Map<Command, Reply> results = Map.of();
 
     StreamRead(StreamRequest asked) {
         this.asked = asked;
-        this.sources = asked.keys().stream().distinct().toList();
         this.ids = asked.ids();
+        this.placesOf = Multimaps.index(places().iterator(), this::keyAt);
+        this.sources = placesOf.keySet().asList();
     }
 
     boolean isOfGroup() {
@@ -64,9 +71,7 @@ final class StreamRead implements Pop {
                 ? new Command(
                         Verbs.XNEWS,
                         source,
-                        places().filter(at -> keyAt(at).equals(source))
-                                .map(ids::get)
-                                .toList())
+                        placesOf.get(source).stream().map(ids::get).toList())
                 : Command.of(Verbs.XREADY, source, member.group(), UNDELIVERED);
     }
 
@@ -123,9 +128,7 @@ final class StreamRead implements Pop {
     /** Equal for the clients to which one read of this stream gives the same entries. */
     List<Command> readsOf(Key source) {
         return hasSeveralReads()
-                ? places().filter(at -> keyAt(at).equals(source))
-                        .map(this::readAt)
-                        .toList()
+                ? placesOf.get(source).stream().map(this::readAt).toList()
                 : List.of(readAt(0));
     }
 

@@ -3,6 +3,7 @@ package io.dotkv.redis.blocking;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.Reply;
+import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.ports.Scheduler;
@@ -39,6 +40,11 @@ final class Waiter {
 
     /** Polls find elements for which no wake-up came, as when they were added by gRPC or during a cut. */
     private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** A command with more keys counts them among the watched keys of the node, each with the memory of its line. */
+    private static final int GRANTED_KEYS = 1_024;
+
+    private static final int LINE_BYTES = 1_024;
 
     private final Session session;
     private final WaitingLines lines;
@@ -213,12 +219,27 @@ final class Waiter {
     }
 
     private void block(long timeoutNanos) {
+        if (pop.sources().size() > GRANTED_KEYS && !reserveKeys()) {
+            answer(new Reply.Failed("ERR the node has no memory left to wait for so many keys; spread them over several"
+                    + " clients, or raise --memory-mib"));
+            return;
+        }
         session.blocked(this::end);
         if (timeoutNanos > 0) {
             timeout = session.scheduler().schedule(() -> end(null), timeoutNanos);
         }
         pollLater();
         lines.join(this, database, pop.sources());
+    }
+
+    private boolean reserveKeys() {
+        ByteBudget budget = session.databases().settings().memory().watchedKeys();
+        long bytes = pop.sources().stream()
+                .mapToLong(key -> LINE_BYTES + key.bytes().length())
+                .sum();
+        boolean hasRoom = budget.tryTake(bytes);
+        var _ = answer.whenComplete((_, _) -> budget.release(hasRoom ? bytes : 0));
+        return hasRoom;
     }
 
     private void pollLater() {

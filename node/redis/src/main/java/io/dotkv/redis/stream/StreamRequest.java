@@ -27,8 +27,6 @@ public record StreamRequest(
         long blockMillis,
         @Nullable Member member) {
 
-    private static final int MAX_STREAMS = 1_024;
-
     /** A consumer of a group. */
     public record Member(Bytes group, Bytes consumer, boolean acknowledges) {}
 
@@ -74,9 +72,6 @@ public record StreamRequest(
             throw new CommandException("ERR Unbalanced '" + command
                     + "' list of streams: for each stream key an ID or '" + newest + "' must be specified.");
         }
-        CommandException.unless(
-                streams.size() / 2 <= MAX_STREAMS,
-                "ERR a read takes at most " + MAX_STREAMS + " streams; spread them over several clients");
         return streams.size() / 2;
     }
 
