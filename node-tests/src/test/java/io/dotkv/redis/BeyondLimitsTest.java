@@ -3,10 +3,14 @@ package io.dotkv.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Lists;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.dotkv.launcher.RespClient;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -14,6 +18,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Commands that exceed what one write or one answer of a replica takes. Redis has no such limits. */
 @Tag("integration")
@@ -109,6 +115,45 @@ class BeyondLimitsTest {
         IntStream.range(0, 18).forEach(at -> client.call("HSET", KEY, at, "v".repeat(MIB)));
 
         assertThat(listOf(client, "HGETALL", KEY).size()).isEqualTo(36);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"HSET beyond f, HGET beyond f", "RPUSH beyond, BLPOP beyond 1", "XADD beyond * f, XRANGE beyond - +"})
+    void anElementTakesWhatSetTakes(String write, String read) {
+        Function<Object, String> writing = value -> client.text(
+                Stream.concat(Stream.of(write.split(" ")), Stream.of(value)).toArray());
+        String value = "v".repeat(3 * MIB);
+
+        assertThat(writing.apply(value)).doesNotStartWith("-");
+        assertThat(writing.apply(new byte[16 * MIB + 1])).contains("(16777216 bytes); compress the value");
+        assertThat(client.text((Object[]) read.split(" ")).contains(value)).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"BLPOP KEYS 0, RPUSH beyond job", "XREAD BLOCK 0 STREAMS KEYS IDS, XADD beyond * f job"})
+    void aCommandWaitsForThousandsOfKeys(String waiting, String push) {
+        IntFunction<Object[]> request = count -> Stream.of(waiting.split(" "))
+                .flatMap(word -> switch (word) {
+                    case "KEYS" -> IntStream.range(0, count).mapToObj(at -> at < count - 1 ? "idle" + at : KEY);
+                    case "IDS" -> Collections.nCopies(count, "0").stream();
+                    default -> Stream.of(word);
+                })
+                .toArray();
+        try (RespClient waiter = RedisNodes.shared().client(0)) {
+            waiter.send(request.apply(1_500));
+            for (int tries = 0; !isBlocked(); tries++) {
+                assertThat(tries).as("looks for the blocked client").isLessThan(1_000);
+                Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(20));
+            }
+            client.call((Object[]) push.split(" "));
+            assertThat(String.valueOf(waiter.read())).contains(KEY, "job");
+        }
+    }
+
+    private static boolean isBlocked() {
+        try (RespClient other = RedisNodes.shared().client(0)) {
+            return other.text("CLIENT", "LIST").matches("(?s).*flags=b .*cmd=(blpop|xread).*");
+        }
     }
 
     @Test

@@ -95,8 +95,7 @@ final class PrecheckTest {
                     .containsExactly(
                             "--redis-strict-database 14",
                             "--redis-maxmemory-policy 0=allkeys-lfu,1=allkeys-lfu,15=allkeys-lfu",
-                            "--redis-maxmemory 0=172mb,1=427mb,15=427mb",
-                            "--max-value-bytes 2097152");
+                            "--redis-maxmemory 0=172mb,1=427mb,15=427mb");
             precheck(6, "redis://:hunter22@127.0.0.1:" + server.port());
             precheck(2, "redis:/:hunter2@127.0.0.1");
         }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param nowMillis the wall time
  * @param id a random id that is the same for each attempt of the command. The ids of new list elements and all random
  *     choices are derived from this id
- * @param maxValueBytes the size limit of a string that is written whole, a field's value or a list element
+ * @param maxValueBytes the size limit of a string in one row, and of all values in a strict key
  * @param writer the {@linkplain #writerOf number} of the actor that writes the edit; 0 if the key has no concurrent
  *     writers, as is the case for a strict key
  */
@@ -89,13 +89,18 @@ public record Slot(KeyState state, Edit edit, long nowMillis, CommandId id, int 
     /** Refuses an argument that is too long, such as the value of {@code SET} or the bytes of {@code APPEND}. */
     public void checkCarried(int bytes) {
         if (bytes > maxValueBytes) {
-            checkLength(bytes, state.takesLongStrings() ? maxSetBytes(maxValueBytes) : maxValueBytes);
+            checkLength(bytes, maxCarriedBytes());
         }
     }
 
+    /** The most that a command writes as one string, value of a field, element of a list or entry of a stream. */
+    public int maxCarriedBytes() {
+        return state.takesLongStrings() ? maxSetBytes(maxValueBytes) : maxValueBytes;
+    }
+
     /**
-     * The longest string that {@code SET} stores in pages. If the operator has set the limit of a value below its
-     * default, that limit applies to {@code SET} too.
+     * The longest string or element that a command writes to an ordinary key. If the operator has set the limit of a
+     * value below its default, that limit applies to commands too.
      */
     public static int maxSetBytes(int maxValueBytes) {
         return maxValueBytes < DEFAULT_VALUE_BYTES ? maxValueBytes : PagedString.MAX_WHOLE_BYTES;

@@ -144,7 +144,7 @@ public final class SlotElements {
     }
 
     private Element checked(Element element) {
-        Slot.checkSizes(kind, element, slot.maxValueBytes());
+        Slot.checkSizes(kind, element, slot.maxCarriedBytes());
         changes.take(element.sizeBytes());
         return element;
     }

@@ -144,7 +144,7 @@ record NodeSettings(
                 .keyLimits()
                 .withSiblings(storage.maxSiblings())
                 .withLeafBytes(maxKeyBytes())
-                .withValueBytes(requests.maxValueBytes());
+                .withValueBytes(requests.maxValueBytes(), Math.max(requests.maxValueBytes(), memory.elementBytes()));
         return usual.with(new StorageSettings.Threads(usual.threads().shards(), memory.readers(cores)))
                 .withUncommittedBytes(memory.uncommittedBytes())
                 .with(usual.replicas()

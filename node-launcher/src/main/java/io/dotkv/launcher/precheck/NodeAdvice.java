@@ -1,7 +1,6 @@
 package io.dotkv.launcher.precheck;
 
 import com.google.common.collect.ImmutableSortedMap;
-import com.google.common.math.IntMath;
 import io.dotkv.cli.api.DisplayText;
 import io.dotkv.client.data.DatabaseCodec;
 import io.dotkv.kernel.PartitionRule;
@@ -46,8 +45,6 @@ final class NodeAdvice {
             .putAll(Map.of(CLIENTS, "10000", DATABASES, "16"))
             .buildOrThrow();
 
-    private static final int MIB = 1 << 20;
-
     /** The connections that a node takes with the default memory, and with any. */
     private static final int USUAL_CONNECTIONS = 10_240;
 
@@ -65,9 +62,6 @@ final class NodeAdvice {
         adviseOnCache();
         adviseOnEvents();
         adviseOnClients();
-        if (usage.longestValue() > MIB) {
-            options.add("--max-value-bytes " + IntMath.ceilingPowerOfTwo((int) usage.longestValue()));
-        }
         adviseOnRules();
     }
 

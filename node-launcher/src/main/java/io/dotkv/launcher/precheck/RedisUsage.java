@@ -30,7 +30,6 @@ final class RedisUsage {
 
     private final SortedMap<Integer, DatabaseUse> databases = new TreeMap<>();
     private final SortedMap<Integer, KeyPatterns> patterns = new TreeMap<>();
-    private long longestValue;
 
     /** The {@code used_memory} of all primaries; 0 if that is not known. */
     long usedMemoryBytes;
@@ -60,9 +59,6 @@ final class RedisUsage {
                         before.bytes + key.key().size() + key.bytes(),
                         before.cacheBytes
                                 + moves.map(kind -> CacheBytes.of(key, kind)).orElse(0L)));
-        if (moves.filter(kind -> kind != Kind.STRING).isPresent()) {
-            longestValue = Math.max(longestValue, key.longestValue());
-        }
     }
 
     synchronized SortedMap<Integer, DatabaseUse> databases() {
@@ -71,11 +67,6 @@ final class RedisUsage {
 
     synchronized long keys() {
         return databases.values().stream().mapToLong(DatabaseUse::keys).sum();
-    }
-
-    /** Among the elements of the collections that can move. A long string needs no option of the nodes. */
-    synchronized long longestValue() {
-        return longestValue;
     }
 
     synchronized SortedSet<Integer> databasesInUse() {

@@ -15,12 +15,13 @@ import org.jspecify.annotations.Nullable;
  * @param siblings concurrent values at most. Default 100
  * @param leaves values, elements, fields and shares at most. Default 10,000
  * @param leafBytes of their paths and payloads together. Default 8 MiB
- * @param valueBytes of a value that a command writes. Default 1 MiB
+ * @param valueBytes of a string that a command writes into one row. Default 1 MiB
+ * @param elementBytes of the value of an element, as far as the memory limits it. Default 16 MiB
  */
-public record KeyLimits(int siblings, int leaves, int leafBytes, int valueBytes) {
+public record KeyLimits(int siblings, int leaves, int leafBytes, int valueBytes, int elementBytes) {
 
     public KeyLimits(int siblings, int leaves, int leafBytes) {
-        this(siblings, leaves, leafBytes, 1 << 20);
+        this(siblings, leaves, leafBytes, 1 << 20, 16 << 20);
     }
 
     public KeyLimits {
@@ -35,15 +36,15 @@ public record KeyLimits(int siblings, int leaves, int leafBytes, int valueBytes)
             "Read it, merge the values and put the result with the context of that read, or delete the key";
 
     public KeyLimits withSiblings(int most) {
-        return new KeyLimits(most, leaves, leafBytes, valueBytes);
+        return new KeyLimits(most, leaves, leafBytes, valueBytes, elementBytes);
     }
 
     public KeyLimits withLeafBytes(int most) {
-        return new KeyLimits(siblings, leaves, most, valueBytes);
+        return new KeyLimits(siblings, leaves, most, valueBytes, elementBytes);
     }
 
-    public KeyLimits withValueBytes(int most) {
-        return new KeyLimits(siblings, leaves, leafBytes, most);
+    public KeyLimits withValueBytes(int ofString, int ofElement) {
+        return new KeyLimits(siblings, leaves, leafBytes, ofString, ofElement);
     }
 
     /** Why a put is refused that replaces what the context covers; null when it is not. */

@@ -18,10 +18,12 @@ import io.dotkv.kernel.Key;
 import io.dotkv.kernel.Leaf;
 import io.dotkv.kernel.Row;
 import io.dotkv.kernel.collections.Edit;
+import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.kernel.collections.Kind;
 import io.dotkv.kernel.types.LargeCollections;
 import io.dotkv.storage.api.Execution;
+import io.dotkv.storage.api.KeyLimits;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.WriteId;
@@ -55,6 +57,7 @@ public final class CommandRunner {
 
     private final CollectionPorts ports;
     private final int maxValueBytes;
+    private final int maxElementBytes;
     private final CollectionSweep sweep;
     private final EditWrite.Shared writes;
 
@@ -95,9 +98,10 @@ public final class CommandRunner {
         }
     }
 
-    public CommandRunner(CollectionPorts ports, int maxValueBytes) {
+    public CommandRunner(CollectionPorts ports, KeyLimits limits) {
         this.ports = ports;
-        this.maxValueBytes = maxValueBytes;
+        this.maxValueBytes = limits.valueBytes();
+        this.maxElementBytes = limits.elementBytes();
         this.writes = new EditWrite.Shared(ports, maxValueBytes, new FreshElements());
         this.sweep = new CollectionSweep(ports);
     }
@@ -228,6 +232,9 @@ public final class CommandRunner {
                                 attempt.id,
                                 maxValueBytes,
                                 Slot.writerOf(attempt.own)));
+                if (!(reply instanceof Reply.Failed) && command.sizeBytes() > maxElementBytes) {
+                    requireMemoryFor(edit);
+                }
                 ReplyLimit.require(reply, attempt.maxReplyBytes);
                 Execution onOpenKey = keys != null && (open != null || mayFold(command, attempt, keys))
                         ? keys.take(command, reply, state, edit, attempt)
@@ -278,6 +285,17 @@ public final class CommandRunner {
             e.index.recount();
             ports.indexes().touched(e.index);
             throw beingCounted();
+        }
+    }
+
+    /** An element is one row, of which even its removal keeps several copies in memory. */
+    private void requireMemoryFor(Edit edit) {
+        for (Edit.Change change : edit.elements().sequencedValues()) {
+            Element after = change.after();
+            if (after != null && after.value().length() > maxElementBytes) {
+                throw new CommandException("ERR string exceeds maximum allowed size (" + maxElementBytes
+                        + " bytes); a node with more --memory-mib takes up to 16 MiB");
+            }
         }
     }
 

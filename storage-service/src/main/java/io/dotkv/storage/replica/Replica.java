@@ -119,7 +119,7 @@ public final class Replica {
         ActorRetirement retirement = new ActorRetirement(partition, collections, retired, log);
         PullTaker pulls = new PullTaker(rows, log, catchUp, retired, answers);
         this.replicatedWrites = new ReplicatedWrites(collections, retirement, pulls, engine, settings.rangeBytes());
-        this.commands = new CommandRunner(collections, settings.keyLimits().valueBytes());
+        this.commands = new CommandRunner(collections, settings.keyLimits());
         this.expiry = new ExpirySweep(collections, engine, store.keys());
         rows.staging().preview(expiry.notices());
         this.proposer = new GroupProposer(rows);

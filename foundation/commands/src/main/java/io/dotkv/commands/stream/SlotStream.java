@@ -294,10 +294,10 @@ final class SlotStream {
     void put(StreamRecord record) {
         Element element = StreamRecords.encode(record);
         if (record instanceof Entry) {
-            slot.checkLength(element.value().length());
+            slot.checkCarried(element.value().length());
         }
         CommandException.unless(
-                element.value().length() <= Allowance.MAX_BYTES,
+                record instanceof Entry || element.value().length() <= Allowance.MAX_BYTES,
                 "ERR the state of the consumer group exceeds 16 MiB; reset it with XGROUP SETID");
         slot.edit().put(Kind.STREAM, element);
     }

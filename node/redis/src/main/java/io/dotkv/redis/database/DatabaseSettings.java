@@ -1,5 +1,6 @@
 package io.dotkv.redis.database;
 
+import io.dotkv.commands.Slot;
 import io.dotkv.kernel.ClientMemory;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.StagedWrites;
@@ -9,7 +10,7 @@ import io.dotkv.replication.api.StagedWrites;
  *
  * @param level of the available databases
  * @param timeoutNanos of each operation on the client API
- * @param maxValueBytes of a string, a field's value or a list element
+ * @param maxValueBytes of a string in one row, and of each value in the strict database
  * @param spillWrites a program spills at so many writes at the latest. Only simulations choose less than the default
  */
 public record DatabaseSettings(
@@ -38,5 +39,10 @@ public record DatabaseSettings(
     /** The most memory of the replies to one command or transaction. It leaves other clients a part of the room. */
     long maxReplyBytes() {
         return Math.max(LEAST_REPLY_BYTES, memory.replies().maxBytes() / 3 * 2);
+    }
+
+    /** The longest string or element that a command writes. */
+    public int maxCarriedBytes(boolean isStrict) {
+        return isStrict ? maxValueBytes : Slot.maxSetBytes(maxValueBytes);
     }
 }

@@ -133,8 +133,7 @@ final class DumpCommands {
                             request.words().get(2), session.databases().clock().wallMillis());
                     DumpedValue value = DumpedValue.decode(request.words().get(3), token, budget);
                     return new Destination(keyspace, key, value.kind(), expiresMillis)
-                            .finish(writable(
-                                    value, session.databases().settings().maxValueBytes()));
+                            .finish(writable(value, session, keyspace.database()));
                 })
                 .thenCompose(_ -> keyspace.require(asked.setUse(key)))
                 .thenApply(_ -> Reply.OK)
@@ -168,9 +167,8 @@ final class DumpCommands {
                         request.words().get(2), session.databases().clock().wallMillis());
                 DumpedValue value = DumpedValue.decode(
                         request.words().get(3), session.caller().random().nextLong(), budget);
-                Iterator<Element> left = writable(
-                                value, session.databases().settings().maxValueBytes())
-                        .iterator();
+                Iterator<Element> left =
+                        writable(value, session, session.database()).iterator();
                 Command load = Destination.load(key, value.kind(), true, expiresMillis, left);
                 return left.hasNext() || value.elements().isEmpty() ? null : load;
             } catch (CommandException _) {
@@ -182,10 +180,12 @@ final class DumpCommands {
     }
 
     /** Checks the sizes of the elements, so that a refusal comes before the key is replaced. */
-    private static List<Element> writable(DumpedValue value, int maxValueBytes) {
+    private static List<Element> writable(DumpedValue value, Session session, int database) {
+        int maxBytes =
+                session.databases().settings().maxCarriedBytes(session.caller().isStrict(database));
         // A string needs no check: it is written in one part, which its replica accepts or refuses as a whole.
         if (value.kind() != Kind.STRING) {
-            value.elements().forEach(element -> Slot.checkSizes(value.kind(), element, maxValueBytes));
+            value.elements().forEach(element -> Slot.checkSizes(value.kind(), element, maxBytes));
         }
         return value.elements();
     }

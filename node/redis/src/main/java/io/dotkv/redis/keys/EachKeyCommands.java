@@ -122,9 +122,10 @@ final class EachKeyCommands {
 
     private static CompletionStage<Reply> set(
             Session session, List<Bytes> keysAndValues, List<Bytes> options, Keyspace keyspace) {
-        int maxValueBytes = session.databases().settings().maxValueBytes();
-        boolean hasPages = !session.caller().isStrict(keyspace.database());
-        List<Command> sets = sets(keysAndValues, options, hasPages ? Slot.maxSetBytes(maxValueBytes) : maxValueBytes);
+        List<Command> sets = sets(
+                keysAndValues,
+                options,
+                session.databases().settings().maxCarriedBytes(session.caller().isStrict(keyspace.database())));
         return session.caller()
                 .require(
                         Access.Role.WRITE,

@@ -171,6 +171,11 @@ public record MemoryPlan(long limit, long heap, long blockCache, long memtables,
         return heap / 6;
     }
 
+    /** Of the heap: the largest element of a collection, in whole MiB. A survivor space counts, as for values. */
+    public int elementBytes() {
+        return (int) Math.min((heap + heap / 16) / COPIES_OF_VALUE >> 20, 1 << 10) << 20;
+    }
+
     /** Of the heap: watches, without their answers. */
     public long watchBytes() {
         return heap / 8;
@@ -221,7 +226,7 @@ public record MemoryPlan(long limit, long heap, long blockCache, long memtables,
         return heap / 16;
     }
 
-    /** Of the heap: the keys that Redis clients watch for their transactions. */
+    /** Of the heap: the keys that Redis clients watch for their transactions, or wait for in large numbers. */
     public long watchedKeyBytes() {
         return heap / 32;
     }

@@ -74,6 +74,12 @@ final class MemoryPlanTest {
     }
 
     @Test
+    void aDefaultNodeTakesElementsOf16MibAndTheSmallestHalfAsMuch() {
+        assertThat(of(1024, 371, VALUE).elementBytes()).isEqualTo(16 * MIB);
+        assertThat(of(512, 186, VALUE).elementBytes()).isEqualTo(8 * MIB);
+    }
+
+    @Test
     void withLessANodeIsRefusedWithWhatItNeeds() {
         assertThatThrownBy(() -> of(300, 112, VALUE))
                 .isInstanceOf(IllegalArgumentException.class)
