@@ -85,8 +85,8 @@ class TransactionsTest {
 
     /** The sizes are those of one call to the home, of replies beyond the first room, and of a call that is too long. */
     @ParameterizedTest
-    @CsvSource({"8, 1, 150", "8, 30000, 40", "1100, 1, 4"})
-    void msetMgetAndDelAreAtomic(int count, int bytes, int rounds) {
+    @CsvSource({"0, 8, 1, 150", "4, 8, 1, 150", "0, 8, 30000, 40", "4, 1100, 1, 4"})
+    void msetMgetAndDelAreAtomic(int database, int count, int bytes, int rounds) {
         List<String> keys = IntStream.range(0, count)
                 .mapToObj(at -> "whole" + count + "." + bytes + ":" + at)
                 .toList();
@@ -95,7 +95,7 @@ class TransactionsTest {
 
         List<Object> seen = ofClients(
                 9,
-                0,
+                database,
                 (number, client) -> IntStream.range(0, rounds)
                         .mapToObj(round -> switch ((number + round) % 5) {
                             case 0, 1 -> {

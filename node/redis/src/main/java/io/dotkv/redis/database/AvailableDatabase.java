@@ -81,14 +81,17 @@ final class AvailableDatabase implements Database {
                         : CompletableFuture.completedFuture(reply));
     }
 
-    /** Such commands take turns, so that they do not each hold a part of the latches that a storage has. */
+    /** Commands with many keys take turns, so that they do not each hold a part of the latches that a storage has. */
     private CompletionStage<Reply> runDeclined(Requester caller, Scope scope, KeyProgram program) {
         SortedMap<Bytes, Bytes> groups = scope.groups();
         if (groups.size() > ProgramPath.MAX_LATCHED_GROUPS) {
             return run(caller, scope, program);
         }
         MemoryAccount.Reservation latches = databases.declinedLatches().new Reservation();
-        return caller.onScheduler(latches.growTo(scope.keys().size()))
+        return caller.onScheduler(latches.growTo(
+                        scope.keys().size() > RunCommands.MAX_COMMANDS
+                                ? scope.keys().size()
+                                : 0))
                 .thenCompose(_ -> runLatched(caller, pathOf(scope), groups, limitingSpills(_ -> program), MAX_RUNS))
                 .whenComplete((_, _) -> latches.release());
     }

@@ -51,6 +51,13 @@ final class NumberedDatabase implements Database {
     }
 
     @Override
+    public CompletionStage<Reply> runWhole(Requester caller, Scope scope, KeyProgram program) {
+        return databases.enter(caller, number()) == null
+                ? of(caller).runWhole(caller, scope, program)
+                : run(caller, scope, program);
+    }
+
+    @Override
     public boolean latches(Requester caller, Scope scope) {
         return databases.enter(caller, number()) == null && of(caller).latches(caller, scope);
     }
