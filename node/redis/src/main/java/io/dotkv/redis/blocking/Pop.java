@@ -6,11 +6,13 @@ import io.dotkv.commands.Reply;
 import io.dotkv.kernel.Key;
 import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.database.Keyspace;
+import io.dotkv.redis.database.Requester;
 import io.dotkv.redis.database.Scope;
 import io.dotkv.redis.session.Session;
+import java.util.Iterator;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -67,11 +69,12 @@ sealed interface Pop permits EndPop, MovePop, StreamRead {
 
     /** Tries the sources in their order, until one gives a reply other than nil. */
     default CompletionStage<Reply> fromFirst(Function<Key, CompletionStage<Reply>> take) {
-        CompletionStage<Reply> taken = take.apply(sources().getFirst());
-        for (Key source : sources().subList(1, sources().size())) {
-            taken = taken.thenCompose(reply ->
-                    reply instanceof Reply.Nil ? take.apply(source) : CompletableFuture.completedFuture(reply));
-        }
-        return taken;
+        Iterator<Key> rest = sources().iterator();
+        AtomicReference<Reply> last = new AtomicReference<>(Reply.NIL_ARRAY);
+        return Requester.repeat(() -> take.apply(rest.next()).thenApply(reply -> {
+                    last.set(reply);
+                    return reply instanceof Reply.Nil && rest.hasNext();
+                }))
+                .thenApply(_ -> last.get());
     }
 }

@@ -1,6 +1,7 @@
 package io.dotkv.redis.blocking;
 
 import io.dotkv.commands.Command;
+import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.Reply;
 import io.dotkv.kernel.ByteBudget;
@@ -195,6 +196,9 @@ final class Waiter {
 
     /** @param timeoutNanos 0 for none */
     CompletionStage<Reply> start(long timeoutNanos) {
+        CommandException.unless(
+                pop.sources().size() <= GRANTED_KEYS || reserveKeys(),
+                "ERR the node has no memory left to wait for so many keys; spread them over several clients, or raise --memory-mib");
         last = (pop instanceof EndPop ? offerInWindow() : offerFromFirst()).thenCompose(reply -> {
             if (!(reply instanceof Reply.Nil) || session.isClosed()) {
                 return deliver(reply);
@@ -219,11 +223,6 @@ final class Waiter {
     }
 
     private void block(long timeoutNanos) {
-        if (pop.sources().size() > GRANTED_KEYS && !reserveKeys()) {
-            answer(new Reply.Failed("ERR the node has no memory left to wait for so many keys; spread them over several"
-                    + " clients, or raise --memory-mib"));
-            return;
-        }
         session.blocked(this::end);
         if (timeoutNanos > 0) {
             timeout = session.scheduler().schedule(() -> end(null), timeoutNanos);
