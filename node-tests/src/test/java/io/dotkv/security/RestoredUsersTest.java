@@ -63,7 +63,9 @@ final class RestoredUsersTest {
     }
 
     private CompletionStage<?> withoutPartitions(RequestContext context, Operation<?> operation) {
-        if (operation instanceof BackupOperation.DescribeSource) {
+        if (operation instanceof BackupOperation.BeginInstant) {
+            return Result.done(new BackupOperation.PinnedInstant(0, 0, List.of(), "it has no partitions"));
+        } else if (operation instanceof BackupOperation.DescribeSource) {
             return Result.done(new BackupOperation.Source("old", 0, 0));
         }
         if (operation instanceof BackupOperation.RecordBackup) {

@@ -267,7 +267,12 @@ class BackupInstantTest {
         start(SimulatedCluster.Setup.of(5), 4);
         longestNanos = 0;
 
-        var _ = c.await(begin(tool()));
+        for (int backup = 0; backup < 15 && longestNanos <= SECOND; backup++) {
+            c.pass(random.nextLong(30 * MILLI));
+            if (c.await(begin(tool())) instanceof Result.Done<PinnedInstant>(PinnedInstant instant)) {
+                keep(tool(), instant, true);
+            }
+        }
 
         assertThat(longestNanos).isGreaterThan(SECOND);
     }

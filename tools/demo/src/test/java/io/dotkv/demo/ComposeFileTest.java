@@ -34,8 +34,8 @@ class ComposeFileTest {
             .toList();
 
     /** These follow from where the node runs; each has an assertion of its own. */
-    private static final List<String> OF_THE_PLACE =
-            List.of("LISTEN", "REDIS", "REDIS_ADVERTISE", "INSECURE", "ADVERTISE", "DATA", "SEEDS", "PARENT_PID");
+    private static final List<String> OF_THE_PLACE = List.of(
+            "LISTEN", "REDIS", "REDIS_ADVERTISE", "INSECURE", "ADVERTISE", "DATA", "SEEDS", "PARENT_PID", "PASSWORD");
 
     @Test
     void thereIsAContainerForEachNodeOfTheDemo() throws IOException {
@@ -50,6 +50,13 @@ class ComposeFileTest {
             assertThat(withoutThePlace(environment(node)))
                     .as(node.name())
                     .isEqualTo(withoutThePlace(settingsInTheDemo(node)));
+        }
+    }
+
+    @Test
+    void thereIsAPasswordOnlyIfTheUserSetsOne() throws IOException {
+        for (DemoNode node : DEMO) {
+            assertThat(environment(node)).containsEntry("PASSWORD", "${DOTKV_PASSWORD:-}");
         }
     }
 

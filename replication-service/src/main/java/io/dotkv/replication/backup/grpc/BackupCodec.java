@@ -111,15 +111,20 @@ final class BackupCodec {
         return (instant.id() == 0 ? message : message.setTime(timeOf(instant.wallMillis()))).build();
     }
 
-    static BackupOperation.KeepInstant decode(KeepInstantRequest request, long deadlineNanos) {
+    static BackupOperation.KeepInstant decode(KeepInstantRequest request, long deadlineNanos)
+            throws MalformedException {
         if (request.getInstant() == 0 || request.getNodesCount() > MAX_HOMES) {
-            throw new IllegalArgumentException("it names an instant, and at most " + MAX_HOMES + " nodes");
+            throw new MalformedException("it names an instant, and at most " + MAX_HOMES + " nodes");
         }
-        return new BackupOperation.KeepInstant(
-                request.getInstant(),
-                request.getNodesList().stream().distinct().map(NodeId::new).toList(),
-                request.getRelease(),
-                deadlineNanos);
+        try {
+            return new BackupOperation.KeepInstant(
+                    request.getInstant(),
+                    request.getNodesList().stream().distinct().map(NodeId::new).toList(),
+                    request.getRelease(),
+                    deadlineNanos);
+        } catch (IllegalArgumentException e) {
+            throw new MalformedException(String.valueOf(e.getMessage()));
+        }
     }
 
     static RestoreRowsResponse encode(BackupOperation.Restored restored) {

@@ -64,7 +64,7 @@ public record BackupGrpcService(Rpcs rpcs) implements BindableService {
         Operation<BackupOperation.InstantState> keep;
         try {
             keep = BackupCodec.decode(request, deadlineNanos);
-        } catch (IllegalArgumentException e) {
+        } catch (MalformedException e) {
             keep = BackupCodec.invalid(e, Access.Role.OPERATE);
         }
         return Decoded.read(
