@@ -258,4 +258,24 @@ final class LongStringsTest extends CommandTest {
         assertHolds("large", large);
         assertThat(redis.call("EXPIRETIME", "large")).isEqualTo(4_000_000_000L);
     }
+
+    @Test
+    void aDumpHoldsLargeElements() throws IOException {
+        String large = "e".repeat(3 * MIB);
+        redis.call("HSET", "hash", "f", large);
+        redis.call("HSET", "expiring", "f", large);
+        redis.call("EXPIREAT", "expiring", 4_000_000_000L);
+        redis.call("RPUSH", "list", "first", large);
+        redis.call("XADD", "stream", "1-1", "f", large);
+        Path file = Files.writeString(folder.resolve("dump"), expect(0, "dump").out());
+        redis.call("FLUSHDB");
+
+        expect(0, "load " + file);
+
+        assertOnly(List.of(redis.text("HGET", "hash", "f")), large);
+        assertOnly(List.of(redis.text("HGET", "expiring", "f")), large);
+        assertOnly(List.of(redis.text("LINDEX", "list", 1)), large);
+        assertOnly(List.of(redis.text("XRANGE", "stream", "-", "+")), "[[1-1, [f, " + large + "]]]");
+        assertThat(redis.call("EXPIRETIME", "expiring")).isEqualTo(4_000_000_000L);
+    }
 }

@@ -276,7 +276,7 @@ final class RdbFilesTest extends CommandTest {
                 "#TS:1\r\n".getBytes(UTF_8),
                 log(
                         "set kept 1 pxat 9; persist kept; set expired 1 pxat 9; json.set doc $ 1; rename doc moved; set  empty"),
-                log("set " + "k".repeat(4_001) + " 1; hset wide f " + "v".repeat(1_100_000)),
+                log("set " + "k".repeat(4_001) + " 1; hset wide " + "f".repeat(1_100_000) + " v"),
                 log("select 16; set far 1; select 0; multi; incr kept"));
         assertThat(expect(6, "import", file).err())
                 .contains(

@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record Slot(KeyState state, Edit edit, long nowMillis, CommandId id, int maxValueBytes, long writer) {
 
+    /** The beginning of the error for a value that exceeds a limit. */
+    public static final String TOO_LARGE = "ERR string exceeds maximum allowed size (";
+
     private static final int DEFAULT_VALUE_BYTES = 1 << 20;
 
     private static final int NODE_BITS = 16;
@@ -150,8 +153,7 @@ public record Slot(KeyState state, Edit edit, long nowMillis, CommandId id, int 
 
     private static void checkLength(long valueBytes, int maxValueBytes) {
         if (valueBytes > maxValueBytes) {
-            throw new CommandException("ERR string exceeds maximum allowed size (" + maxValueBytes + " bytes)"
-                    + remedyBeyond(maxValueBytes));
+            throw new CommandException(TOO_LARGE + maxValueBytes + " bytes)" + remedyBeyond(maxValueBytes));
         }
     }
 

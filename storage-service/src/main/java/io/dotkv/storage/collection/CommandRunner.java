@@ -293,8 +293,8 @@ public final class CommandRunner {
         for (Edit.Change change : edit.elements().sequencedValues()) {
             Element after = change.after();
             if (after != null && after.value().length() > maxElementBytes) {
-                throw new CommandException("ERR string exceeds maximum allowed size (" + maxElementBytes
-                        + " bytes); a node with more --memory-mib takes up to 16 MiB");
+                throw new CommandException(
+                        Slot.TOO_LARGE + maxElementBytes + " bytes); a node with more --memory-mib takes up to 16 MiB");
             }
         }
     }

@@ -57,7 +57,7 @@ public interface Keyspace {
     default void requireTimeToList() {}
 
     /**
-     * Is called when the node has stopped a script at a limit of time or memory. If the run has committed
+     * Is called when the node has stopped a script or a copy at a limit of time or memory. If the run has committed
      * nothing yet, its changes are undone, and it ends with this error.
      */
     default void undoIfPossible(String error) {}

@@ -3,12 +3,14 @@ package io.dotkv.redis.keys;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.Slot;
 import io.dotkv.commands.verbs.StringParts;
 import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;
+import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.database.Keyspace;
 import io.dotkv.redis.database.Requester;
 import java.util.ArrayList;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A key that is overwritten with a string or collection, part by part. The first part deletes the old content. */
 final class Destination {
@@ -80,8 +83,18 @@ final class Destination {
             return send(Command.of(Verbs.LOAD_PART, key, part.name(), part.value()));
         }
         Command load = load(key, kind, !isBegun, expiresMillis, left);
+        boolean isFirst = !isBegun;
         isBegun = true;
-        return send(load);
+        return isFirst ? send(load) : send(load).whenComplete((_, thrown) -> keepOldContentAfter(thrown));
+    }
+
+    /** Only the home knows how large an element its memory takes, and an error of a command would undo nothing. */
+    private void keepOldContentAfter(@Nullable Throwable thrown) {
+        if (thrown != null
+                && Errors.of(thrown) instanceof Reply.Failed error
+                && error.text().startsWith(Slot.TOO_LARGE)) {
+            keyspace.undoIfPossible(error.text());
+        }
     }
 
     /** The command that writes the next part of the elements. */

@@ -2,6 +2,7 @@ package io.dotkv.replication.collection.grpc;
 
 import com.google.protobuf.Message;
 import io.dotkv.cluster.api.state.KeyspaceSettings;
+import io.dotkv.commands.Slot;
 import io.dotkv.proto.collection.v1.CollectionServiceGrpc;
 import io.dotkv.replication.grpc.Decoded;
 import io.dotkv.replication.grpc.Rpcs;
@@ -22,7 +23,8 @@ public record CollectionGrpcService(Rpcs rpcs, RequestIds requestIds, Supplier<K
 
     @Override
     public ServerServiceDefinition bindService() {
-        CollectionWrites writes = new CollectionWrites(rpcs.settings().maxValueBytes(), rpcs.clock());
+        CollectionWrites writes =
+                new CollectionWrites(Slot.maxSetBytes(rpcs.settings().maxValueBytes()), rpcs.clock());
         return ServerServiceDefinition.builder(CollectionServiceGrpc.getServiceDescriptor())
                 .addMethod(CollectionServiceGrpc.getAddMethod(), unary(writes::add))
                 .addMethod(CollectionServiceGrpc.getRemoveMethod(), unary(writes::remove))
