@@ -94,10 +94,10 @@ class PasswordTest(unittest.TestCase):
             return self.enterContext(dotkv.DotKv(nodes.endpoints, credentials=credentials, timeout=PATIENCE))
 
         self.assertEqual(refusal(client(None)), "NO_CREDENTIALS")
-        self.assertIsNone(refusal(client(dotkv.Credentials(password="grüne Äpfel"))))
-        following = client(dotkv.Credentials(password_file=of_client))
+        self.assertIsNone(refusal(client(dotkv.Credentials(None, password="grüne Äpfel"))))
+        following = client(dotkv.Credentials(None, password_file=of_client))
         self.assertEqual(refusal(following), "INVALID_TOKEN")
         of_client.write_text("grüne Äpfel\nother\n", encoding="utf-8")
         eventually(lambda: refusal(following) is None)
         with self.assertRaisesRegex(ValueError, "over TLS only"):
-            dotkv.Credentials(token="secret")
+            dotkv.Credentials(None, token="secret")

@@ -21,13 +21,19 @@ class Identity:
     tls: ssl.SSLContext | None
     authorization: str = field(repr=False)
 
+    @property
+    def token(self) -> str:
+        """Empty if there is none."""
+        scheme, _, secret = self.authorization.partition(" ")
+        return secret if scheme == "Bearer" else ""
+
 
 class Credentials:
     """Follows files that somebody renews. While they are missing or not valid, the former ones stay in use."""
 
     def __init__(
         self,
-        certs: str | os.PathLike[str] | None = None,
+        certs: str | os.PathLike[str] | None,
         *,
         token: str | None = None,
         token_file: str | os.PathLike[str] | None = None,
@@ -36,7 +42,7 @@ class Credentials:
     ) -> None:
         """`certs` is a folder with ca.crt, and optionally tls.crt and tls.key. Raises OSError or ValueError.
 
-        A password also works without `certs`, and can then be read on the network.
+        With a password, `certs` can be None. The password can then be read on the network.
         """
         if [token, token_file, password, password_file].count(None) < 3:
             raise ValueError("give either token or token_file or password or password_file")

@@ -83,7 +83,9 @@ class TransactionsTest {
         }
     }
 
-    /** The sizes are those of one call to the home, of replies beyond the first room, and of a call that is too long. */
+    /**
+     * The sizes are those of one call to the home, of replies beyond the first room, and of a call that is too long.
+     */
     @ParameterizedTest
     @CsvSource({"0, 8, 1, 150", "4, 8, 1, 150", "0, 8, 30000, 40", "4, 1100, 1, 4"})
     void msetMgetAndDelAreAtomic(int database, int count, int bytes, int rounds) {

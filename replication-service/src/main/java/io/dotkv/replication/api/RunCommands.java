@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  * @param needsDeltas whether the result of each change must have its {@linkplain Executed#delta delta}
  * @param maxReplyBytes the memory that the caller has reserved for the replies. A command with a larger reply may fail
  *     with {@link Failure.NeedsRoom}, and no later write has then begun
- * @param isWhole whether the commands must all run in one step, as {@link Requests.Execute.Option#WHOLE} says. There may
- *     then be {@value #MAX_WHOLE_COMMANDS} of them
+ * @param isWhole whether the commands must all run in one step, as {@link Requests.Execute.Option#WHOLE} says. There
+ *     may then be {@value #MAX_WHOLE_COMMANDS} of them
  */
 public record RunCommands(
         List<? extends KeyRequest> requests,

@@ -17,7 +17,11 @@ export function SignIn({ refusal, retry }) {
       { class: "card stack", onSubmit: submit },
       img({ src: "./console/logo.svg", alt: "", width: 40, height: 40 }),
       h1("Sign in to DotKV"),
-      hint("This cluster needs its password or a token. An admin makes a token with ", code("dotkv token create USER"), "."),
+      hint(
+        "This cluster needs its password or a token. An admin makes a token with ",
+        code("dotkv token create USER"),
+        ".",
+      ),
       refusal && note("bad", p({ role: "alert" }, refusal)),
       field("Token or password", secret, setSecret, {
         type: "password",

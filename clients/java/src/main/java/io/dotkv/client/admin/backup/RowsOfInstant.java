@@ -1,7 +1,8 @@
 package io.dotkv.client.admin.backup;
 
-import io.dotkv.client.admin.storage.AsyncStorageAdmin;
 import io.dotkv.client.admin.storage.StoredRow;
+import io.dotkv.client.internal.LeafMaker;
+import io.dotkv.client.internal.Messages;
 import io.dotkv.proto.backup.v1.DescribeSourceResponse;
 import java.io.IOException;
 import java.time.Instant;
@@ -43,7 +44,8 @@ public final class RowsOfInstant implements AutoCloseable {
         try {
             for (int partition = 0; partition < partitions; partition++) {
                 instant.readOnce(partition, row -> {
-                    taker.accept(AsyncStorageAdmin.row(row.getKey(), row.getLeavesList()));
+                    taker.accept(new StoredRow(
+                            Messages.bytes(row.getKey()), LeafMaker.leaves(row.getLeavesList(), StoredRow.Leaf::new)));
                     return true;
                 });
             }

@@ -8,15 +8,14 @@ import io.dotkv.client.data.Bytes;
 import io.dotkv.client.data.Page;
 import io.dotkv.client.internal.Call;
 import io.dotkv.client.internal.Caller;
+import io.dotkv.client.internal.LeafMaker;
 import io.dotkv.client.internal.Messages;
 import io.dotkv.client.internal.Pages;
 import io.dotkv.client.internal.Stages;
 import io.dotkv.proto.storage.v1.KeyedRow;
-import io.dotkv.proto.storage.v1.Leaf;
 import io.dotkv.proto.storage.v1.ScanRequest;
 import io.dotkv.proto.storage.v1.ScanResponse;
 import io.dotkv.proto.storage.v1.StorageServiceGrpc;
-import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -62,28 +61,7 @@ public final class AsyncStorageAdmin {
     }
 
     private static StoredRow row(KeyedRow row) {
-        return row(row.getKey(), row.getRow().getLeavesList());
-    }
-
-    /** No part of the API. */
-    public static StoredRow row(ByteString key, List<Leaf> leaves) {
         return new StoredRow(
-                Messages.bytes(key),
-                leaves.stream().map(AsyncStorageAdmin::leaf).toList());
-    }
-
-    private static StoredRow.Leaf leaf(Leaf leaf) {
-        return new StoredRow.Leaf(
-                leaf.getDot().getNode(),
-                leaf.getDot().getBoot(),
-                leaf.getDot().getCounter(),
-                Messages.bytes(leaf.getPath()),
-                leaf.getTime(),
-                Messages.bytes(leaf.getPayload()),
-                leaf.getExpiresMillis() == 0
-                        ? Optional.empty()
-                        : Optional.of(Instant.ofEpochMilli(leaf.getExpiresMillis())),
-                leaf.getRenewedTime(),
-                leaf.getExpiryRole());
+                Messages.bytes(row.getKey()), LeafMaker.leaves(row.getRow().getLeavesList(), StoredRow.Leaf::new));
     }
 }
