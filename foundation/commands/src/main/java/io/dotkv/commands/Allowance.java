@@ -22,7 +22,7 @@ public final class Allowance {
      */
     public static final int MAX_IDS = 16_000;
 
-    // When a reply comes from another node, Reply.Failed.decode recognizes the cause TOO_LONG by the next four texts,
+    // When a reply comes from another node, Reply.Failed.decode recognizes the cause TOO_LONG by the next five texts,
     // and the command is then run in steps. So these texts must stay those of the last release.
     public static final Reply.Failed REPLY_TOO_LARGE = new Reply.Failed(
             "ERR the reply would have more than 250000 items or 16 MiB: ask for fewer elements", Reply.Cause.TOO_LONG);
@@ -35,6 +35,11 @@ public final class Allowance {
 
     public static final Reply.Failed STRING_TOO_LONG = new Reply.Failed(
             "ERR the command would read more than 16 MiB of a string at once: read it in parts with GETRANGE",
+            Reply.Cause.TOO_LONG);
+
+    public static final Reply.Failed TOO_MANY_PENDING = new Reply.Failed(
+            "ERR the command would go through more than 1000000 pending entries and consumers: read them in ranges with"
+                    + " XPENDING, and acknowledge them",
             Reply.Cause.TOO_LONG);
 
     /** The reply of a command that was not run, because an earlier one on its key has exceeded its allowance. */
@@ -68,7 +73,7 @@ public final class Allowance {
     }
 
     static boolean isRefusal(String text) {
-        return Stream.of(CHANGE_TOO_LARGE, REPLY_TOO_LARGE, SEARCH_TOO_LONG, STRING_TOO_LONG)
+        return Stream.of(CHANGE_TOO_LARGE, REPLY_TOO_LARGE, SEARCH_TOO_LONG, STRING_TOO_LONG, TOO_MANY_PENDING)
                 .anyMatch(each -> each.text().equals(text));
     }
 

@@ -21,7 +21,10 @@ public enum Feature {
     PINS(9),
 
     /** Calls whose commands all run in one step, or not at all. */
-    WHOLE_CALLS(9);
+    WHOLE_CALLS(9),
+
+    /** The last step of a long {@code LINSERT}. */
+    LONG_INSERTS(9);
 
     /** The format of this build. No feature and no data folder has a later one. */
     public static final int CURRENT_FORMAT = 9;

@@ -28,6 +28,7 @@ public final class ListSearchVerbs {
 
     public static final List<Verb> ALL = List.of(
             writer("linsert", 5, CHANGES, LIST.event("linsert"), ListSearchVerbs::insert),
+            writer(".linsert", 7, CHANGES, LIST.event("linsert"), ListSearchVerbs::insert),
             writer("lrem", 4, TRIMS, LIST.event("lrem"), ListSearchVerbs::remove)
                     .removing(Kind.LIST),
             reader("lpos", -3, ListSearchVerbs::positions));
@@ -41,6 +42,7 @@ public final class ListSearchVerbs {
         CommandException.unless(passed < MAX_SEARCHED, Allowance.SEARCH_TOO_LONG);
     }
 
+    /** The internal verb has two more words: the order and the index of the element at which its search begins. */
     private static Reply insert(List<Bytes> words, Slot slot) {
         boolean isAfter = switch (Argument.option(words.get(0))) {
             case "after" -> true;
@@ -49,9 +51,11 @@ public final class ListSearchVerbs {
         };
         SlotElements list = list(slot);
         Element previous = null;
-        long index = 0;
-        for (Iterator<Element> walk = list.all().iterator(); walk.hasNext(); index++) {
-            requireSearchable(index);
+        Range rest = words.size() == 3 ? Range.ALL : new Range(words.get(3), null);
+        long first = words.size() == 3 ? 0 : Argument.integer(words.get(4));
+        long index = first;
+        for (Iterator<Element> walk = list.walk(rest, false, 0).iterator(); walk.hasNext(); index++) {
+            requireSearchable(index - first);
             Element element = walk.next();
             if (element.value().equals(words.get(1))) {
                 Bytes rank = isAfter

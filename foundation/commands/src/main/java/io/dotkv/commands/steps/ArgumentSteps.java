@@ -26,9 +26,6 @@ final class ArgumentSteps extends Steps {
      */
     private static final Set<String> OPTIONS_OF_ADD = Set.of("nx", "xx", "gt", "lt", "ch");
 
-    /** With one of these options, {@code HSETEX} sets all its fields or none, so it cannot run in steps. */
-    private static final Set<String> CONDITIONS = Set.of("nx", "xx", "fnx", "fxx");
-
     /** The commands whose reply is that of the last step. All others sum up counts, or list items. */
     private static final Set<String> REPLY_LAST = Set.of("lpush", "rpush", "lpushx", "rpushx", "hmset", "hsetex");
 
@@ -87,10 +84,10 @@ final class ArgumentSteps extends Steps {
             case "hexpire", "hpexpire", "hexpireat", "hpexpireat", "hpersist", "hgetex", "hgetdel" ->
                 new Layout(optionsBefore("fields", words).size() + 2, 1, true);
             case "httl", "hpttl", "hexpiretime", "hpexpiretime" -> new Layout(2, 1, true);
-            case "hsetex" -> {
-                List<String> options = optionsBefore("fields", words);
-                yield options.stream().anyMatch(CONDITIONS::contains) ? null : new Layout(options.size() + 2, 2, true);
-            }
+            case "hsetex" ->
+                ConditionalFieldSteps.hasCondition(words)
+                        ? null
+                        : new Layout(optionsBefore("fields", words).size() + 2, 2, true);
             default -> null;
         };
     }
@@ -102,7 +99,7 @@ final class ArgumentSteps extends Steps {
                 .count();
     }
 
-    private static List<String> optionsBefore(String keyword, List<Bytes> words) {
+    static List<String> optionsBefore(String keyword, List<Bytes> words) {
         return words.stream()
                 .map(Argument::option)
                 .takeWhile(word -> !word.equals(keyword))

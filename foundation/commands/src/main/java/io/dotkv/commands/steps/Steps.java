@@ -61,6 +61,13 @@ public abstract class Steps {
             case "xrange", "xrevrange" -> new StreamRangeSteps(command);
             case "smembers", "hgetall", "hkeys", "hvals" -> new ListingSteps(command);
             case "lrem", "lpos" -> new SearchSteps(command);
+            case "linsert" -> new InsertSteps(command);
+            case ".xclaim" -> new ClaimSteps(command);
+            case ".xpending" -> command.arguments().size() == 1 ? null : new PendingSteps(command);
+            case "hsetex" ->
+                ConditionalFieldSteps.hasCondition(command.arguments())
+                        ? new ConditionalFieldSteps(command)
+                        : ArgumentSteps.of(command);
             case "get", "getrange", "substr", "bitcount", "bitpos" -> new StringSteps(command);
             default -> ArgumentSteps.of(command);
         };

@@ -279,9 +279,7 @@ final class SlotStream {
     }
 
     private <T> T visit(T record) {
-        CommandException.unless(
-                ++visited <= MAX_VISITED,
-                "ERR the command would go through more than 1000000 pending entries and consumers: read them in ranges with XPENDING, and acknowledge them");
+        CommandException.unless(++visited <= MAX_VISITED, Allowance.TOO_MANY_PENDING);
         return record;
     }
 

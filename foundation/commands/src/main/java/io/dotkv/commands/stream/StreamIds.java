@@ -31,7 +31,7 @@ public final class StreamIds {
     }
 
     /** As {@link #exact}, but null for any other word. */
-    static @Nullable StreamId ifExact(Bytes word) {
+    public static @Nullable StreamId ifExact(Bytes word) {
         return parse(textOf(word), 0);
     }
 

@@ -101,6 +101,7 @@ public final class Verbs {
     public static final Verb HSET = named("hset");
     public static final Verb INCRBY = named("incrby");
     public static final Verb LINDEX = named("lindex");
+    public static final Verb LINSERT_FROM = named(".linsert");
     public static final Verb LLEN = named("llen");
     public static final Verb LOAD = named(".load");
     public static final Verb LOAD_PART = named(".loadpart");
@@ -146,8 +147,8 @@ public final class Verbs {
     public static final Verb ZREVRANK = named("zrevrank");
 
     /** The features of the verbs that the last release lacks, by name. */
-    private static final Map<String, Feature> NEW_VERBS =
-            Map.of("xdelex", Feature.STREAM_DELETES, "xackdel", Feature.STREAM_DELETES);
+    private static final Map<String, Feature> NEW_VERBS = Map.of(
+            "xdelex", Feature.STREAM_DELETES, "xackdel", Feature.STREAM_DELETES, ".linsert", Feature.LONG_INSERTS);
 
     private Verbs() {}
 

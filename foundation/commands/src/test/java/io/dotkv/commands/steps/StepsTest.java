@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -55,7 +56,17 @@ class StepsTest {
                 }
             }
         });
-        assertThat(stepped).contains("hset", "lpop", "ltrim", "lrem", "zrangebyscore", "zremrangebyscore", "hgetall");
+        assertThat(stepped)
+                .contains(
+                        "hset",
+                        "lpop",
+                        "ltrim",
+                        "lrem",
+                        "zrangebyscore",
+                        "zremrangebyscore",
+                        "hgetall",
+                        "linsert",
+                        "hsetex");
     }
 
     @Test
@@ -88,6 +99,33 @@ class StepsTest {
                             .isTrue();
                 }
             }
+        });
+    }
+
+    @Test
+    void theStepsOverPendingEntriesHaveTheReplyAndTheEffectOfTheirCommand() {
+        Seeds.run(20, random -> {
+            MemoryValue key = new MemoryValue();
+            IntStream.rangeClosed(1, 12).forEach(id -> run(key, commandOf("xadd " + id + " f v")));
+            run(key, commandOf(".xgroup-create g 0"));
+            for (int round = 0; round < 10; round++) {
+                String ids = IntStream.rangeClosed(0, random.nextInt(8))
+                        .mapToObj(_ -> String.valueOf(1 + random.nextInt(14)))
+                        .collect(Collectors.joining(" "));
+                String claim = ".xclaim g c%d %d %s force idle %d%s"
+                        .formatted(
+                                random.nextInt(3),
+                                random.nextInt(9),
+                                ids,
+                                random.nextInt(9),
+                                random.nextInt(2) == 0 ? " justid" : "");
+                assertThat(compare(commandOf(claim), key, 1 + random.nextInt(3)))
+                        .isTrue();
+                for (String form : List.of("- + %d", "idle 4 - + %d", "idle 2 (3 9 %d c1")) {
+                    compare(commandOf(".xpending g " + form.formatted(random.nextInt(12))), key, 1 + random.nextInt(3));
+                }
+            }
+            assertThat(compare(commandOf(".xpending g - + 99"), key, 2)).isTrue();
         });
     }
 
@@ -221,6 +259,11 @@ class StepsTest {
     private Reply run(MemoryValue key, Command command) {
         return key.run(command, NOW_MILLIS, new CommandId(7, commands++), 1 << 20)
                 .reply();
+    }
+
+    private static Command commandOf(String line) {
+        List<String> words = List.of(line.split(" ", -1));
+        return command(words.getFirst(), words.subList(1, words.size()));
     }
 
     private static Command command(String verb, List<String> words) {

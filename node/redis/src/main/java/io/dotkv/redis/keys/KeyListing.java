@@ -68,8 +68,11 @@ record KeyListing(
 
     private static final int COUNTED_PAGE_KEYS = 5_000;
 
-    /** Patterns are limited, because the time to match can grow with the key's length times the pattern's. */
-    private static final int MAX_PATTERN_BYTES = 1_024;
+    /**
+     * Enough to name the longest key with each byte escaped. The time to match can grow with the key's length times the
+     * pattern's.
+     */
+    private static final int MAX_PATTERN_BYTES = 8 << 10;
 
     /** How long one command may list keys. */
     private static final long MAX_NANOS = TimeUnit.MINUTES.toNanos(10);
@@ -114,7 +117,7 @@ record KeyListing(
 
     /** Lists the keys that begin with the literal prefix of a pattern. They include all keys that match the pattern. */
     static KeyListing around(Session session, Bytes pattern, @Nullable Keyspace program) {
-        CommandException.unless(pattern.length() <= MAX_PATTERN_BYTES, "ERR a pattern of keys has at most 1024 bytes");
+        CommandException.unless(pattern.length() <= MAX_PATTERN_BYTES, "ERR a pattern of keys has at most 8192 bytes");
         byte[] glob = pattern.array();
         ByteBuffer literal = ByteBuffer.allocate(glob.length);
         for (int at = 0; at < glob.length && "*?[".indexOf(glob[at]) < 0; at++) {

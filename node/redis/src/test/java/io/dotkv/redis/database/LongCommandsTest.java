@@ -71,6 +71,29 @@ class LongCommandsTest {
     }
 
     @Test
+    void aConditionOnManyFieldsSetsAllOfThemOrNone() {
+        String fields = " FIELDS " + MANY + many(at -> "f" + at + " v");
+        client.expect("HSET taken f16999 old > 1");
+
+        assertThat(client.call("HSETEX taken FNX" + fields)).isEqualTo("0");
+        assertThat(client.call("HSETEX free NX FNX EX 100" + fields)).isEqualTo("1");
+
+        client.expect("HLEN taken > 1\nHLEN free > 17000\nHTTL free FIELDS 1 f16999 > [100]");
+    }
+
+    @Test
+    void aClaimTakesAnyNumberOfIds() {
+        client.expect("XADD s 1-0 a b > 1-0\nXADD s 1-16999 c d > 1-16999\nXGROUP CREATE s g 0 > OK");
+
+        assertThat(client.call("XCLAIM s g c 0" + many(at -> "1-" + at) + " FORCE JUSTID"))
+                .isEqualTo("[1-0, 1-16999]");
+        assertThat(client.call("XCLAIM s g d 0" + many(at -> "1-" + at) + " bad"))
+                .startsWith("-ERR Unrecognized");
+
+        client.expect("XPENDING s g > [2, 1-0, 1-16999, [[c, 2]]]");
+    }
+
+    @Test
     void aBadWordAtTheEndChangesNothing() {
         assertThat(client.call("ZADD z" + many(at -> at + " m" + at) + " bad last"))
                 .isEqualTo("-ERR value is not a valid float");
