@@ -137,6 +137,19 @@ final class ImportTest extends CommandTest {
                 .isEqualTo(List.of(-1L, 1L, -2L));
     }
 
+    @Test
+    void aRefusedKeyTellsThatTheEarlierKeyOfItsNameIsGone() {
+        int tooLong = (1 << 20) + 1;
+        redis.call("SET", "s", "earlier");
+        canned.on("SCAN", "*2 $1 0 *1 $1 s")
+                .on("PTTL", ":-1")
+                .on("TYPE", "+set")
+                .on("SSCAN", "*2 $1 0 *1 $" + tooLong + " " + "m".repeat(tooLong));
+        assertThat(expect(6, "import", "redis://" + canned.address()).err())
+                .contains("key s was not imported", "had already deleted any earlier key of this name");
+        assertThat(redis.call("EXISTS", "s")).isEqualTo(0L);
+    }
+
     @ParameterizedTest
     @CsvSource({"INFO, $17 cluster_enabled:1", "HELLO, *4 $5 proto :2 $4 mode $7 cluster", "EXISTS {a} {b}, -CROSSSLOT"
     })

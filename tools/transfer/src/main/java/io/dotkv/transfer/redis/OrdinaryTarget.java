@@ -70,12 +70,16 @@ final class OrdinaryTarget implements ImportTarget {
             Bytes value = first.getFirst().first();
             PutOptions options =
                     key.expiresAt().map(PutOptions.DEFAULT::withExpiresAt).orElse(PutOptions.DEFAULT);
-            await(LongStrings.after(
-                    strings.async().put(key.name(), value, options),
-                    collections.async(),
-                    key.name(),
-                    value,
-                    key.expiresAt()));
+            try {
+                await(LongStrings.after(
+                        strings.async().put(key.name(), value, options),
+                        collections.async(),
+                        key.name(),
+                        value,
+                        key.expiresAt()));
+            } catch (RefusedException refused) {
+                throw afterDelete(refused);
+            }
             return;
         }
         long elements;
@@ -83,13 +87,22 @@ final class OrdinaryTarget implements ImportTarget {
             elements = fill(key, first, counted);
         } catch (NotImported | RefusedException | SourceException incomplete) {
             var _ = collections.delete(key.name());
-            throw Compatibility.needsUpgrade(incomplete) ? key.needsUpgrade() : incomplete;
+            throw Compatibility.needsUpgrade(incomplete) ? key.needsUpgrade() : afterDelete(incomplete);
         }
         // A list that has expired between two pages has only the later ones.
         if (key.kind() == StoredKind.LIST
                 && key.expiresAt().map(Instant.now()::isBefore).orElse(true)) {
             requireLength(key, elements);
         }
+    }
+
+    /** The refusal of a value says that nothing was done, which holds only for its own call. */
+    private static RuntimeException afterDelete(RuntimeException why) {
+        return why instanceof RefusedException refused && refused.code() == ErrorCode.INVALID_ARGUMENT
+                ? new NotImported(
+                        NotImported.Why.REFUSED,
+                        refused.getMessage() + " The import had already deleted any earlier key of this name.")
+                : why;
     }
 
     private void replaceInParts(SourceKey key, List<SourceItem> first, List<SourceItem> second, IntConsumer counted) {
