@@ -90,10 +90,9 @@ final class Destination {
 
     /** Only the home knows how large an element its memory takes, and an error of a command would undo nothing. */
     private void keepOldContentAfter(@Nullable Throwable thrown) {
-        if (thrown != null
-                && Errors.of(thrown) instanceof Reply.Failed error
-                && error.text().startsWith(Slot.TOO_LARGE)) {
-            keyspace.undoIfPossible(error.text());
+        String error = thrown == null ? "" : Errors.of(thrown).text();
+        if (error.startsWith(Slot.TOO_LARGE)) {
+            keyspace.undoIfPossible(error);
         }
     }
 

@@ -1,6 +1,5 @@
 package io.dotkv.redis.keys;
 
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.commands.Command;
@@ -9,6 +8,7 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.redis.SessionClient;
 import io.dotkv.redis.SimulatedRedis;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;

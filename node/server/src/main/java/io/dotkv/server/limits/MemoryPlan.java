@@ -173,7 +173,7 @@ public record MemoryPlan(long limit, long heap, long blockCache, long memtables,
 
     /** Of the heap: the largest element of a collection, in whole MiB. A survivor space counts, as for values. */
     public int elementBytes() {
-        return (int) Math.min((heap + heap / 16) / COPIES_OF_VALUE >> 20, 1 << 10) << 20;
+        return (int) Math.min(((heap + heap / 16) / COPIES_OF_VALUE) >> 20, 1 << 10) << 20;
     }
 
     /** Of the heap: watches, without their answers. */
