@@ -259,11 +259,13 @@ final class PasswordTest {
 
     @Test
     @Order(4)
-    void guessesAreSlowedButARepeatedWrongPasswordShutsNobodyOut() throws IOException {
+    void guessesAreSlowedButARepeatedWrongPasswordOrUnknownTokensShutNobodyOut() throws IOException {
         RunningNode node = nodes.get(1);
         try (RespClient before = node.connectRedis()) {
             assertThat(before.text("AUTH", SECOND)).isEqualTo("OK");
             assertThat(IntStream.range(0, 50).mapToObj(_ -> answerTo(node, "outdated")))
+                    .allMatch(each -> each.contains("WRONGPASS"));
+            assertThat(IntStream.range(0, 50).mapToObj(_ -> answerTo(node, "dotkv_" + UUID.randomUUID())))
                     .allMatch(each -> each.contains("WRONGPASS"));
             assertThat(answerTo(node, SECOND)).isEqualTo("OK");
 

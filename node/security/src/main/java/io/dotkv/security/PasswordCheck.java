@@ -8,6 +8,7 @@ import com.google.common.hash.Hashing;
 import com.google.rpc.Code;
 import io.dotkv.net.Passwords;
 import io.dotkv.server.connection.OpenConnection;
+import io.dotkv.tls.Secrets;
 import io.dotkv.tls.DeniedException;
 import java.io.IOException;
 import java.net.Inet6Address;
@@ -55,11 +56,16 @@ final class PasswordCheck {
     private volatile Accepted accepted;
     private boolean isUnreadable;
 
-    /** @param header has the first password */
-    private record Accepted(List<HashCode> digests, String header) {
+    /**
+     * @param header has the first password
+     * @param resembleTokens whether a password has the prefix of tokens
+     */
+    private record Accepted(List<HashCode> digests, String header, boolean resembleTokens) {
         static Accepted of(List<String> passwords) {
             return new Accepted(
-                    passwords.stream().map(PasswordCheck::digestOf).toList(), Passwords.header(passwords.getFirst()));
+                    passwords.stream().map(PasswordCheck::digestOf).toList(),
+                    Passwords.header(passwords.getFirst()),
+                    passwords.stream().anyMatch(password -> password.startsWith(Secrets.PREFIX)));
         }
 
         @Override
@@ -114,6 +120,10 @@ final class PasswordCheck {
 
     /** Whether a secret is a password, or a {@link DeniedException} if its sender has to wait. */
     boolean admits(OpenConnection connection, String secret) {
+        if (secret.startsWith(Secrets.PREFIX) && !accepted.resembleTokens) {
+            // A token is no guess, although a node that has just started knows none of them.
+            return false;
+        }
         HashCode digest = digestOf(secret);
         boolean isRight = accepted.digests.contains(digest);
         if (isRight && digest.equals(proven.get(connection))) {
