@@ -33,13 +33,6 @@ public final class StreamWindows extends Http2FrameListenerDecorator {
     public static final int WIDE_BYTES = 4 << 20;
 
     private static final int CONNECTION_BYTES = 8 << 20;
-    private static final int PREFIX_BYTES = 5;
-
-    /**
-     * The frames of a longer message are copied. As parts of the buffers in which they were read, they would hold more
-     * than twice their size until the message is whole.
-     */
-    private static final int UNCOPIED_BYTES = 4 << 20;
 
     private final Http2ConnectionHandler transport;
     private final Map<AsciiString, Inflow> byPath;
@@ -48,7 +41,7 @@ public final class StreamWindows extends Http2FrameListenerDecorator {
     private final long maxCallBytes;
 
     /**
-     * A single call has its {@link Inflow} there until its first data, and then {@link Admitted} or nothing. The stream
+     * A single call has {@link Unannounced} there until its length is known, and then a {@link CallRoom} or nothing. The stream
      * of a client has its {@link StreamedMessages}.
      */
     private final Http2Connection.PropertyKey key;
@@ -61,7 +54,7 @@ public final class StreamWindows extends Http2FrameListenerDecorator {
         PEER_STREAM
     }
 
-    private record Admitted(CallRoom room, long messageBytes) {}
+    private record Unannounced(Inflow inflow, MessagePrefix prefix) {}
 
     /**
      * @param wideWindows for the busy streams of all clients
@@ -83,7 +76,7 @@ public final class StreamWindows extends Http2FrameListenerDecorator {
         transport.connection().addListener(new Http2ConnectionAdapter() {
             @Override
             public void onStreamClosed(Http2Stream stream) {
-                if (stream.getProperty(key) instanceof Admitted(CallRoom room, long _)) {
+                if (stream.getProperty(key) instanceof CallRoom room) {
                     room.release();
                 } else if (stream.getProperty(key) instanceof StreamedMessages messages) {
                     messages.release();
@@ -127,7 +120,11 @@ public final class StreamWindows extends Http2FrameListenerDecorator {
         if (inflow == Inflow.PEER_STREAM) {
             resize(transport, context, id, WIDE_BYTES);
         } else if (inflow != null && stream.getProperty(key) == null) {
-            stream.setProperty(key, inflow == Inflow.CLIENT_STREAM ? messagesOf(context, id) : inflow);
+            stream.setProperty(
+                    key,
+                    inflow == Inflow.CLIENT_STREAM
+                            ? messagesOf(context, id)
+                            : new Unannounced(inflow, new MessagePrefix()));
         }
         super.onHeadersRead(context, id, headers, dependency, weight, exclusive, padding, isLast);
     }
@@ -146,32 +143,39 @@ public final class StreamWindows extends Http2FrameListenerDecorator {
             throws Http2Exception {
         Http2Stream stream = transport.connection().stream(id);
         Object state = stream.getProperty(key);
-        if (state instanceof Admitted(CallRoom room, long messageBytes)) {
+        if (state instanceof CallRoom room) {
             room.received(isLast);
-            if (messageBytes > UNCOPIED_BYTES) {
-                return readCopy(context, id, data, padding, isLast);
-            }
+            return readCopy(context, id, data, padding, isLast);
         } else if (state instanceof StreamedMessages messages) {
             messages.read(data);
             if (messages.arrivingBytes() > maxCallBytes) {
                 throw refuse(context, stream, messages.arrivingBytes(), messages.hasBegun());
             }
             messages.control();
-            if (messages.arrivingBytes() > UNCOPIED_BYTES) {
+            if (messages.arrivingBytes() > ClientMemory.FREE_MESSAGE_BYTES) {
                 return readCopy(context, id, data, padding, isLast);
             }
-        } else if (state instanceof Inflow inflow && !isLast) {
+        } else if (state instanceof Unannounced(Inflow inflow, MessagePrefix prefix) && !isLast) {
+            var _ = prefix.read(data, data.readerIndex());
+            if (!prefix.isWhole()) {
+                return readCopy(context, id, data, padding, isLast);
+            }
             stream.removeProperty(key);
-            long length = data.readableBytes() < PREFIX_BYTES ? 0 : data.getUnsignedInt(data.readerIndex() + 1);
+            long length = prefix.length();
             if (inflow == Inflow.CLIENT_CALL && length > maxCallBytes) {
                 throw refuse(context, stream, length, false);
             } else if (length > ClientMemory.FREE_MESSAGE_BYTES) {
                 admit(context, stream, inflow, length);
+                return readCopy(context, id, data, padding, isLast);
             }
         }
         return super.onDataRead(context, id, data, padding, isLast);
     }
 
+    /**
+     * Passes on a frame of a large message. As a part of the buffer in which it was read, the frame would hold all of
+     * that buffer until its message is whole, and so many times the bytes that are counted for it.
+     */
     private int readCopy(ChannelHandlerContext context, int id, ByteBuf data, int padding, boolean isLast)
             throws Http2Exception {
         ByteBuf copy = context.alloc().directBuffer(data.readableBytes()).writeBytes(data);
@@ -208,7 +212,7 @@ public final class StreamWindows extends Http2FrameListenerDecorator {
             return;
         }
         CallRoom room = new CallRoom(connection, requests);
-        stream.setProperty(key, new Admitted(room, length));
+        stream.setProperty(key, room);
         resize(transport, context, stream.id(), 0);
         room.reserve(length, () -> {
             if (stream.state().remoteSideOpen()) {

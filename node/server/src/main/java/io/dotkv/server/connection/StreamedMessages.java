@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: the loop of the connection.
  */
 final class StreamedMessages {
-    private static final int PREFIX_BYTES = 5;
     private static final int BUSY_WINDOW_BYTES = 1 << 20;
 
     /** A stream that has not sent a whole wide window within this time gives it back. */
@@ -30,10 +29,9 @@ final class StreamedMessages {
     private final ByteBudget.Share wideWindow;
     private final IntConsumer resizeWindow;
     private final Runnable flush;
+    private final MessagePrefix prefix = new MessagePrefix();
     private int windowBytes = StreamWindows.FIRST_BYTES;
     private long receivedBytes;
-    private int prefixBytes;
-    private long messageBytes;
     private long missingBytes;
     private long messages;
     private @Nullable CallRoom room;
@@ -61,25 +59,23 @@ final class StreamedMessages {
 
     /** The length of the message that is arriving; 0 between two. */
     long arrivingBytes() {
-        return missingBytes > 0 ? messageBytes : 0;
+        return missingBytes > 0 ? prefix.length() : 0;
     }
 
     /** Notes the data of a frame, and leaves it unread. */
     void read(ByteBuf data) {
         receivedBytes += data.readableBytes();
         for (int at = data.readerIndex(); at < data.writerIndex(); ) {
-            if (prefixBytes < PREFIX_BYTES) {
-                // The first byte is a flag, and the others are the length.
-                hasCompressed |= prefixBytes == 0 && data.getByte(at) != 0;
-                messageBytes = prefixBytes++ == 0 ? 0 : messageBytes << Byte.SIZE | data.getUnsignedByte(at);
-                missingBytes = prefixBytes == PREFIX_BYTES ? messageBytes : 0;
-                at++;
+            if (!prefix.isWhole()) {
+                at = prefix.read(data, at);
+                hasCompressed |= prefix.isCompressed();
+                missingBytes = prefix.isWhole() ? prefix.length() : 0;
             } else {
                 int bytes = (int) Math.min(missingBytes, data.writerIndex() - at);
                 missingBytes -= bytes;
                 at += bytes;
             }
-            if (prefixBytes == PREFIX_BYTES && missingBytes == 0) {
+            if (prefix.isWhole() && missingBytes == 0) {
                 endMessage();
             }
         }
@@ -89,7 +85,7 @@ final class StreamedMessages {
     }
 
     private void endMessage() {
-        prefixBytes = 0;
+        prefix.reset();
         messages++;
         if (isGranted) {
             releaseRoom();
@@ -104,7 +100,7 @@ final class StreamedMessages {
                 CallRoom awaited = new CallRoom(connection, requests);
                 long message = isLarge ? messages : -1;
                 room = awaited;
-                awaited.reserve(isLarge ? messageBytes : 1, () -> granted(awaited, message));
+                awaited.reserve(isLarge ? prefix.length() : 1, () -> granted(awaited, message));
             }
         }
         hasCompressed = false;
