@@ -29,6 +29,9 @@ final class LagWatch {
 
     private static final long SET_BACK_MILLIS = 1_000;
 
+    /** The rates of two clocks differ by less than one part in so many. */
+    private static final int DRIFT = 500;
+
     private final LinkPeers peers;
     private final Heartbeats heartbeats;
     private final FarSender sender;
@@ -89,7 +92,9 @@ final class LagWatch {
         LagTable.Survey survey = survey();
         destinations.forEach((region, destination) -> {
             OptionalLong mark = table.markOf(survey.map().region(), region);
-            mark.ifPresent(markNanos -> sender.confirmedUpTo(region, markNanos));
+            // The age of a missed write comes back from other nodes. By a slow clock, it would confirm that write.
+            mark.ifPresent(
+                    markNanos -> sender.confirmedUpTo(region, markNanos - (survey.nowNanos() - markNanos) / DRIFT));
             if (table.isFollowed(region, survey)) {
                 return;
             }

@@ -13,9 +13,9 @@ public final class SimulatedClock implements Clock {
     private static final long MILLION = 1_000_000;
 
     private final SimulatedTime time;
-    private final long originNanos;
-    private final int driftPpm;
     private final SkippedTime skipped;
+    private long originNanos;
+    private int driftPpm;
 
     /** The length of all sleeps, with the rest of the present one. */
     private long sleepNanos;
@@ -72,6 +72,15 @@ public final class SimulatedClock implements Clock {
     public void jump(long millis) {
         highestMillis = highestWallMillis();
         wallOffsetMillis += millis;
+    }
+
+    /** It runs too fast by so many millionths from now on. */
+    public void drift(int ppm) {
+        long monotonicNanos = monotonicNanos();
+        long wallMillis = wallMillis();
+        driftPpm = ppm;
+        originNanos += monotonicNanos - monotonicNanos();
+        wallOffsetMillis += wallMillis - wallMillis();
     }
 
     /** The latest wall time that it has ever had. */

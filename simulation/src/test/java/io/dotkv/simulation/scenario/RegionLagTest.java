@@ -66,6 +66,24 @@ class RegionLagTest {
     }
 
     @Test
+    void aSlowClockOfAnotherNodeHidesNoLag() {
+        try (SimulatedCluster c = SimulatedCluster.ofRegions("eu=3,us=3")) {
+            c.node("eu1").machine().clock().drift(-500);
+            c.node("eu2").machine().clock().drift(500);
+            c.region("us").cutOff();
+            c.pass(10 * SECOND);
+            c.node("eu2").locally().put("k", "v");
+
+            long driftNanos = 100 * MILLI;
+            assertNeverTooLow(c, c.nowNanos() + driftNanos, 30 * SECOND);
+
+            c.heal();
+            c.pass(8 * SECOND);
+            assertIdle(c);
+        }
+    }
+
+    @Test
     void aRestartForgetsNoLagAndThatOfAWholeRegionLeavesItUnknown() {
         try (SimulatedCluster c = SimulatedCluster.ofRegions("eu=3,us=3,ap=1")) {
             c.region("us").cutOff();
