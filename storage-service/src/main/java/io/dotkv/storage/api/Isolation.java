@@ -24,6 +24,7 @@ public record Isolation(NavigableSet<Integer> inside, long sinceMillis, long unt
     /** Whether a leaf was written inside, during that time, and continues nothing older. */
     public boolean hasWritten(Leaf leaf) {
         return leaf.bornMillis() > sinceMillis
+                && leaf.bornMillis() <= untilMillis
                 && inside.contains(leaf.dot().actor().node());
     }
 
