@@ -47,11 +47,15 @@ final class RegionLossOperator {
         return isOver;
     }
 
+    /**
+     * Survivors that have never learned of the cluster have nothing to give up, so at least one must show that it has.
+     */
     private void cut() {
+        List<ClusterView> views =
+                survivors.stream().flatMap(node -> node.view().stream()).toList();
         if (!world.nodes().stream().allMatch(SimulatedNode::isMember)
-                || survivors.stream()
-                        .flatMap(node -> node.view().stream())
-                        .anyMatch(view -> view.agreement().isEmpty())
+                || views.isEmpty()
+                || views.stream().anyMatch(view -> view.agreement().isEmpty())
                 || world.agreed()
                         .filter(state -> state.members().size() == world.nodes().size())
                         .isEmpty()) {

@@ -105,7 +105,9 @@ final class LargeRequestsTest {
                 }
                 runAll(way, nodes.get(way == Way.THROUGH_ANOTHER_NODE ? 1 : 0), cluster);
             }
-            assertThat(failures.entrySet()).isEmpty();
+            assertThat(failures.entrySet())
+                    .as(() -> cluster.nodes().stream().map(RunningNode::logTail).collect(Collectors.joining()))
+                    .isEmpty();
             cluster.nodes().forEach(RunningNode::resume);
             for (RunningNode node : cluster.nodes()) {
                 Calls.await(
