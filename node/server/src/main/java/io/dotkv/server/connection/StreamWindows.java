@@ -41,8 +41,8 @@ public final class StreamWindows extends Http2FrameListenerDecorator {
     private final long maxCallBytes;
 
     /**
-     * A single call has {@link Unannounced} there until its length is known, and then a {@link CallRoom} or nothing. The stream
-     * of a client has its {@link StreamedMessages}.
+     * A single call has {@link Unannounced} there until its length is known, and then a {@link CallRoom} or nothing.
+     * The stream of a client has its {@link StreamedMessages}.
      */
     private final Http2Connection.PropertyKey key;
 
