@@ -133,7 +133,7 @@ final class LargeRequestsTest {
     }
 
     private static void assertFormsAreComplete(RunningNode node) throws IOException {
-        assertThat(LargeForm.namesIn(RPCS)).containsExactlyInAnyOrderElementsOf(METHODS.keySet());
+        assertThat(LargeForm.namesIn(RPCS)).hasSameElementsAs(METHODS.keySet());
         try (RespClient client = node.connectRedis()) {
             List<?> names = (List<?>) Objects.requireNonNull(client.call("COMMAND", "LIST"));
             assertThat(names.stream().map(String::valueOf).filter(name -> !name.contains("|")))
@@ -160,6 +160,8 @@ final class LargeRequestsTest {
             xreadgroup group group consumer streams stream >
             select 1
             set string BIG
+            set expiring BIG ex 100000
+            set {group}value BIG
             select 0""".lines().forEach(line -> call(client, LargeForm.parse(line).words("page", dumped)));
             dumped =
                     ((Reply.Bulk) call(client, List.of("DUMP", "list"))).bytes().array();

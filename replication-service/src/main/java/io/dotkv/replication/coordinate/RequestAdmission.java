@@ -44,7 +44,7 @@ public final class RequestAdmission {
         pool.onWake(this::admitWaiting);
     }
 
-    /** For the replies to admitted commands whose callers have reserved nothing. */
+    /** For the rows of strict keys, and the replies to admitted commands whose callers have reserved nothing. */
     public MemoryAccount replies() {
         return replies;
     }

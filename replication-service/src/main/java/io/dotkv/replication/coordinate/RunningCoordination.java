@@ -47,12 +47,7 @@ public abstract class RunningCoordination<E> extends Timers.Alarm {
 
     /** Whether the answer of a replica may be held in memory, with so many bytes more. Under the lock. */
     protected final boolean hold(long moreBytes) {
-        return hold(moreBytes, 0);
-    }
-
-    /** The same for a request that was admitted with so many bytes. It always has room while it is alone. */
-    protected final boolean hold(long moreBytes, long admittedBytes) {
-        if (!port.admission().grow(moreBytes, heldBytes + admittedBytes)) {
+        if (!port.admission().grow(moreBytes, heldBytes)) {
             return false;
         }
         heldBytes += moreBytes;

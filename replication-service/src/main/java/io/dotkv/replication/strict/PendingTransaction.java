@@ -1,8 +1,9 @@
 package io.dotkv.replication.strict;
 
+import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.Leaf;
+import io.dotkv.kernel.MemoryAccount;
 import io.dotkv.kernel.PartitionId;
-import io.dotkv.kernel.Row;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.coordinate.RequestPorts;
 import io.dotkv.replication.coordinate.RunningCoordination;
@@ -39,11 +40,14 @@ final class PendingTransaction extends RunningCoordination<TransactionCoordinati
     private final long skippedNanos;
     private final long startedMillis;
     private final long startedNanos;
-    private long rowBytes;
+
+    /** For the rows that replicas answer with. It ends with the answer. */
+    private final MemoryAccount.Reservation room;
 
     PendingTransaction(StrictCall call, PartitionId partition, ProposerRoute route, RequestPorts port) {
         super("coordinate transaction", port);
         this.call = call;
+        this.room = port.admission().replies().new Reservation();
         this.skippedNanos = port.clock().skippedNanos();
         this.startedMillis = port.clock().wallMillis();
         this.startedNanos = port.clock().monotonicNanos();
@@ -104,27 +108,38 @@ final class PendingTransaction extends RunningCoordination<TransactionCoordinati
             case TransactionCoordination.Send send ->
                 send.replica().paxos(countingSleeps(send.call()), outcome -> answered(send, outcome));
             case TransactionCoordination.Pause(long nanos) -> port.timers().run(() -> decide(this::attempt), nanos);
-            case TransactionCoordination.Answer(Result<Chosen> answer) ->
+            case TransactionCoordination.AwaitRoom(long bytes) -> awaitRoom(bytes);
+            case TransactionCoordination.Answer(Result<Chosen> answer) -> {
                 reply(result, answer, call.transaction().sizeBytes());
+                room.release();
+            }
         }
+    }
+
+    /** Reserves an eighth more, because the row may grow until the next attempt. */
+    private void awaitRoom(long bytes) {
+        CompletableFuture<Void> granted = room.growTo(bytes + bytes / 8);
+        var _ = granted.thenRun(() -> port.timers().run(() -> decide(this::attempt), 0));
+        var _ = result.whenComplete((_, _) -> {
+            granted.cancel(false);
+            room.release();
+        });
     }
 
     private void answered(TransactionCoordination.Send send, Outcome<PaxosReply> outcome) {
         if (!(outcome instanceof Outcome.Done) && send.call().step() instanceof PaxosCall.Accept) {
             port.unconfirmed(send.replica());
         }
-        decide(() ->
-                core.isOver() || hasRoomFor(outcome) ? core.answered(send, outcome) : core.overloaded(send, outcome));
+        long bytes = heldBytes(outcome);
+        decide(() -> bytes <= ByteBudget.SMALL_BYTES || !core.awaits(send) || room.tryGrowTo(bytes)
+                ? core.answered(send, outcome)
+                : core.lacksRoom(send, outcome, bytes));
     }
 
-    /** Whether an attempt may hold the rows of a majority that are as large as this one, and a decoded copy. */
-    private boolean hasRoomFor(Outcome<PaxosReply> outcome) {
-        Row row = outcome instanceof Outcome.Done<PaxosReply>(PaxosReply reply) ? reply.row() : Row.EMPTY;
-        long more = Math.max(0, 3 * Leaf.sizeBytes(row.leaves()) - rowBytes);
-        if (more > 0 && !hold(more, call.transaction().sizeBytes())) {
-            return false;
-        }
-        rowBytes += more;
-        return true;
+    /** An attempt holds the rows of a majority that are as large as this one, and a decoded copy. */
+    private static long heldBytes(Outcome<PaxosReply> outcome) {
+        return outcome instanceof Outcome.Done<PaxosReply>(PaxosReply reply)
+                ? 3 * Leaf.sizeBytes(reply.row().leaves())
+                : 0;
     }
 }

@@ -45,6 +45,7 @@ public final class TransactionCoordination {
     private int attempts;
     private int timeouts;
     private String trouble = "no answer";
+    private boolean awaitsRoom;
     private boolean isOver;
 
     /** The calls to a proposer that are not known to have proposed nothing. */
@@ -61,6 +62,9 @@ public final class TransactionCoordination {
     /** Calls {@link #attempt} after so long. */
     public record Pause(long nanos) implements Effect {}
 
+    /** Calls {@link #attempt} when so much memory is reserved. */
+    public record AwaitRoom(long bytes) implements Effect {}
+
     /** Ends the request. */
     public record Answer(Result<Chosen> result) implements Effect, RunningCoordination.Reply {}
 
@@ -71,8 +75,9 @@ public final class TransactionCoordination {
         this.heldUntilNanos = nowNanos + Math.min(HeldRequest.LONGEST_NANOS, (call.deadlineNanos() - nowNanos) / 2);
     }
 
-    public boolean isOver() {
-        return isOver;
+    /** Whether a call belongs to the running attempt. The replies to other calls are not kept. */
+    public boolean awaits(Send send) {
+        return running != null && send.attempt == attempts;
     }
 
     /** Begins the first attempt, or the next one after a pause. */
@@ -80,6 +85,7 @@ public final class TransactionCoordination {
         if (isOver) {
             return List.of();
         }
+        awaitsRoom = false;
         ReplicaClient[] replicas = topology.preferred(partition);
         Candidates candidates = topology.candidates(partition, replicas, Consistency.QUORUM);
         PartitionBallot highest = route.ballot();
@@ -118,10 +124,13 @@ public final class TransactionCoordination {
                 : follow(running, running.attempt.answered(send.ask, outcome));
     }
 
-    /** A call has ended with a reply for which the node has no memory. */
-    public List<Effect> overloaded(Send send, Outcome<PaxosReply> outcome) {
+    /** A call of the running attempt has ended with a reply for which the node lacks so much memory. */
+    public List<Effect> lacksRoom(Send send, Outcome<PaxosReply> outcome, long bytes) {
         note(send, outcome);
-        return giveUp(FailureMessages.overloaded(call.subject(), "too many bytes of requests"));
+        running = null;
+        attempts++;
+        awaitsRoom = true;
+        return List.of(new AwaitRoom(bytes));
     }
 
     private void note(Send send, Outcome<PaxosReply> outcome) {
@@ -147,9 +156,14 @@ public final class TransactionCoordination {
 
     /** The client waits no longer. */
     public List<Effect> expired() {
-        return giveUp(new Failure(
+        if (isOver) {
+            return List.of();
+        } else if (awaitsRoom) {
+            return List.of(fail(FailureMessages.overloaded(call.subject(), "too many large replies")));
+        }
+        return List.of(fail(new Failure(
                 Failure.Reason.DEADLINE,
-                call.subject() + " reached no majority before its deadline (" + trouble + ")."));
+                call.subject() + " reached no majority before its deadline (" + trouble + ").")));
     }
 
     private List<Effect> follow(Running of, List<PaxosAttempt.Effect> steps) {
@@ -192,10 +206,6 @@ public final class TransactionCoordination {
 
     private boolean mayBeApplied() {
         return proposals > 0 && !call.transaction().isRead();
-    }
-
-    private List<Effect> giveUp(Failure failure) {
-        return isOver ? List.of() : List.of(fail(failure));
     }
 
     private Effect fail(Failure failure) {

@@ -155,7 +155,22 @@ class TransactionCoordinationTest {
     }
 
     @Test
-    void aProposalThatFindsNoMemoryHasAnUnknownOutcome() {
-        assertThat(resultOf(write.overloaded(propose(0), PROPOSED))).isInstanceOf(Result.Unknown.class);
+    void aProposalThatFindsNoMemoryWaitsForItAndIsMadeAgain() {
+        Send first = propose(0);
+        assertThat(write.lacksRoom(first, PROPOSED, 100)).containsExactly(new TransactionCoordination.AwaitRoom(100));
+        assertThat(write.tick(DEADLINE - 1)).isEmpty();
+        Send second = propose(DEADLINE - 1);
+        assertThat(second.replica()).isEqualTo(first.replica());
+        assertThat(write.awaits(first)).isFalse();
+        assertThat(write.answered(second, PROPOSED)).hasSize(3);
+    }
+
+    @Test
+    void aProposalThatGetsNoMemoryUntilItsDeadlineHasAnUnknownOutcome() {
+        write.lacksRoom(propose(0), PROPOSED, 100);
+        assertThat(((Result.Unknown<Chosen>) resultOf(write.tick(DEADLINE)))
+                        .failure()
+                        .reason())
+                .isEqualTo(Failure.Reason.OVERLOADED);
     }
 }
