@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  *
  * @param source the key of which each client first gets a copy; empty for none
  */
-record LargeForm(boolean isInGate, String source, String text) {
+record LargeForm(boolean isInGate, boolean isStrict, String source, String text) {
     static final String BIG = "b".repeat(1_000_000);
     private static final List<String> WORDS =
             IntStream.range(0, 20).mapToObj(at -> at + "w".repeat(50_000)).toList();
@@ -42,8 +42,27 @@ record LargeForm(boolean isInGate, String source, String text) {
     }
 
     static LargeForm parse(String line) {
-        List<String> parts = Splitter.on(" > ").splitToList(line.replaceFirst("^\\* ", ""));
-        return new LargeForm(line.startsWith("*"), parts.size() > 1 ? parts.getFirst() : "", parts.getLast());
+        List<String> parts = Splitter.on(" > ").splitToList(line.replaceFirst("^(\\* )?(strict )?", ""));
+        return new LargeForm(
+                line.startsWith("*"),
+                line.matches("(\\* )?strict .*"),
+                parts.size() > 1 ? parts.getFirst() : "",
+                parts.getLast());
+    }
+
+    /** Another command in the same database. */
+    LargeForm beside(String other) {
+        return new LargeForm(isInGate, isStrict, "", other);
+    }
+
+    /** The command that gives a client its copy. The strict database copies only within a group. */
+    LargeForm copy() {
+        return beside(isStrict ? "set OWN " + source : "copy " + source + " OWN");
+    }
+
+    /** What {@code -Ddotkv.large} matches. */
+    String label() {
+        return isStrict ? "strict " + text : text;
     }
 
     String name() {

@@ -196,19 +196,18 @@ final class LargeRequestsTest {
     private static List<LargeForm> selected(String resource) throws IOException {
         return LargeForm.allIn(resource).stream()
                 .filter(form ->
-                        SELECTED.isEmpty() ? form.isInGate() : form.text().matches(SELECTED))
+                        SELECTED.isEmpty() ? form.isInGate() : form.label().matches(SELECTED))
                 .toList();
     }
 
     private void run(LargeForm form, String how, RunningNode node, Work work) throws IOException {
-        String name = form.name() + " " + how;
+        String name = (form.isStrict() ? "strict " : "") + form.name() + " " + how;
         if (!form.source().isEmpty()) {
-            LargeForm copy = LargeForm.parse("copy " + form.source() + " OWN");
-            together("the copy for " + name, own -> send(node, copy, Wrapping.ALONE, own));
+            together("the copy for " + name, own -> send(node, form.copy(), Wrapping.ALONE, own));
         }
         together(name, work);
         if (form.text().contains("OWN") || how.equals("HTTP")) {
-            LargeForm delete = LargeForm.parse(form.text().contains("OWNS") ? "del OWNED" : "del OWN OWN:0");
+            LargeForm delete = form.beside(form.text().contains("OWNS") ? "del OWNED" : "del OWN OWN:0");
             together("the delete after " + name, own -> send(node, delete, Wrapping.ALONE, own));
         }
     }
@@ -237,12 +236,22 @@ final class LargeRequestsTest {
         List<Object> words = new ArrayList<>(form.words(own, dumped));
         try (RespClient client = node.connectRedis()) {
             client.socket().setSoTimeout(300_000);
-            switch (wrapping) {
+            if (form.isStrict()) {
+                call(client, List.of("SELECT", 1));
+            }
+            // A program of the strict database has one group.
+            switch (form.isStrict() && form.name().equals("mget") ? Wrapping.ALONE : wrapping) {
                 case ALONE -> call(client, words);
                 case TRANSACTION ->
                     List.of(List.of("MULTI"), words, List.of("EXEC")).forEach(each -> call(client, each));
                 case SCRIPT -> {
-                    words.addAll(0, List.of("EVAL", "return redis.call(unpack(ARGV))", 1, own));
+                    words.addAll(
+                            0,
+                            List.of(
+                                    "EVAL",
+                                    "return redis.call(unpack(ARGV))",
+                                    1,
+                                    form.isStrict() ? words.get(1) : own));
                     call(client, words);
                 }
             }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,39 +109,65 @@ final class StrictDatabase implements Database {
         if (scope.writes()) {
             databases.writesStrictly(number);
         }
-        Attempts<T> attempts = new Attempts<>(caller, body);
-        if (isBlind) {
-            attempts.run.overwrite(scope.keys());
-        }
-        return scope.writes() && caller.mayWriteAny(number, scope.keys())
-                ? turns.inTurn(
-                        KeySpace.groupOf(scope.keys().getFirst()), caller.scheduler(), () -> attempts.start(scope))
-                : attempts.start(scope);
+        ReplyRoom.Hold hold = caller.room().hold();
+        return withRoom(caller.room(), () -> new Attempts<>(caller, scope, body).start(isBlind))
+                .whenComplete((_, _) -> hold.close());
+    }
+
+    /** A program waits for room without its copies, and outside of its turn, which those with room may need. */
+    private static <T> CompletionStage<Result<T>> withRoom(
+            ReplyRoom room, Supplier<CompletionStage<Result<T>>> attempts) {
+        return attempts.get()
+                .thenCompose(result -> result instanceof Result.NotApplied<T>(Failure failure)
+                                && failure.equals(StrictRun.NO_ROOM)
+                        ? room.reserveForNextRun()
+                                .thenCompose(hasRoom ->
+                                        hasRoom ? withRoom(room, attempts) : CompletableFuture.completedFuture(result))
+                        : CompletableFuture.completedFuture(result));
     }
 
     /** The runs of one program. No run begins after the deadline. */
     private final class Attempts<T> {
         private final Requester caller;
+        private final Scope scope;
         private final Function<StrictRun, CompletionStage<T>> body;
+        private final boolean takesTurn;
+        private final ReplyRoom.Hold kept;
         private final long deadlineNanos = databases.deadlineNanos();
         private StrictRun run;
         private Result<T> result = new Result.NotApplied<>(CONTENDED);
 
-        Attempts(Requester caller, Function<StrictRun, CompletionStage<T>> body) {
+        Attempts(Requester caller, Scope scope, Function<StrictRun, CompletionStage<T>> body) {
             this.caller = caller;
+            this.scope = scope;
             this.body = body;
-            this.run = new StrictRun(databases, number, caller);
+            this.takesTurn = scope.writes() && caller.mayWriteAny(number, scope.keys());
+            this.kept =
+                    takesTurn ? caller.room().holdUnderLatches() : caller.room().hold();
+            this.run = new StrictRun(databases, number, caller, kept);
         }
 
-        CompletionStage<Result<T>> start(Scope scope) {
+        CompletionStage<Result<T>> start(boolean isBlind) {
+            if (isBlind) {
+                run.overwrite(scope.keys());
+            }
+            return takesTurn
+                    ? turns.inTurn(KeySpace.groupOf(scope.keys().getFirst()), caller.scheduler(), this::repeat)
+                    : repeat();
+        }
+
+        private CompletionStage<Result<T>> repeat() {
             return Requester.repeat(() -> databases.clock().monotonicNanos() - deadlineNanos >= 0
                             ? CompletableFuture.completedFuture(false)
-                            : attempt(scope))
-                    .handle((_, thrown) -> thrown == null ? result : new Result.Unknown<>(Errors.defect(thrown)));
+                            : attempt())
+                    .handle((_, thrown) -> {
+                        kept.close();
+                        return thrown == null ? result : new Result.Unknown<>(Errors.defect(thrown));
+                    });
         }
 
         /** Gives whether it has to run again. */
-        private CompletionStage<Boolean> attempt(Scope scope) {
+        private CompletionStage<Boolean> attempt() {
             return run.load(scope.keys()).thenCompose(_ -> {
                 Result.Failed<?> unread = run.failure();
                 if (unread != null) {
@@ -155,7 +182,7 @@ final class StrictDatabase implements Database {
         private boolean conflicts(Result<StrictOperation.Verdict> ended, T value) {
             if (ended instanceof Result.Done<StrictOperation.Verdict>(StrictOperation.Verdict verdict)
                     && verdict.status() != Receipt.Status.APPLIED) {
-                run = new StrictRun(databases, number, caller);
+                run = new StrictRun(databases, number, caller, kept);
                 run.take(verdict.current());
                 return true;
             }

@@ -34,12 +34,20 @@ import org.jspecify.annotations.Nullable;
  * One run of a program in the strict database. The run reads keys, and executes its commands on copies of them in
  * memory. It then commits all changes in one transaction, on the condition that the keys are unchanged since they were
  * read. All keys must be of one <i>group</i>, which means that they share a tag, the part of a key in braces. All
- * commands see the same wall time. After a read has failed, or the run has grown too large, all further commands fail
- * and the run cannot commit.
+ * commands see the same wall time. After a read has failed, or the run has grown too large or found no room, all
+ * further commands fail and the run cannot commit.
  */
 final class StrictRun implements Keyspace {
 
+    /** The program may run again when the client's {@link ReplyRoom} has grown. */
+    static final Failure NO_ROOM =
+            new Failure(Failure.Reason.OVERLOADED, "Nothing was changed: the node has no room for the keys.");
+
     private static final long MAX_BYTES = 32 << 20;
+
+    /** A value is in memory as it was read or sent, and as it is committed. */
+    private static final int COPIES_OF_VALUE = 2;
+
     /**
      * How long the commands of a run may compute, since they block an event loop, a thread that also serves other
      * clients. The commands of a pipeline need not share a run, so {@link #runFirst} stops after a hundredth of this
@@ -58,6 +66,7 @@ final class StrictRun implements Keyspace {
     private final Databases databases;
     private final int database;
     private final Requester caller;
+    private final ReplyRoom.Hold kept;
     private final LinkedHashMap<Bytes, StrictCopy> copies = new LinkedHashMap<>();
     private final LinkedHashMap<Bytes, Reply> stamps = new LinkedHashMap<>();
     private final List<Runnable> effects = new ArrayList<>();
@@ -71,7 +80,10 @@ final class StrictRun implements Keyspace {
     private boolean isOver;
     private boolean isBlind;
 
-    StrictRun(Databases databases, int database, Requester caller) {
+    /** @param kept is taken over from the previous run */
+    StrictRun(Databases databases, int database, Requester caller, ReplyRoom.Hold kept) {
+        this.kept = kept;
+        kept.resize(0);
         this.database = database;
         this.databases = databases;
         this.caller = caller;
@@ -112,6 +124,10 @@ final class StrictRun implements Keyspace {
             nowMillis = databases.clock().wallMillis();
         }
         for (StrictOperation.Entry entry : entries) {
+            entry.value().ifPresent(stored -> reserve(stored.value().length()));
+            if (failure != null) {
+                return;
+            }
             copies.put(entry.key(), StrictCopy.of(entry, nowMillis));
             hold(256L + entry.key().length());
         }
@@ -129,6 +145,17 @@ final class StrictRun implements Keyspace {
         heldBytes += bytes;
         if (heldBytes > MAX_BYTES && failure == null) {
             failure = new Result.NotApplied<>(TOO_LARGE);
+        }
+        reserve(bytes);
+    }
+
+    private void reserve(long bytes) {
+        if (failure != null) {
+            return;
+        } else if (caller.room().tryReserve(COPIES_OF_VALUE * bytes)) {
+            kept.resize(kept.bytes() + COPIES_OF_VALUE * bytes);
+        } else {
+            failure = new Result.NotApplied<>(NO_ROOM);
         }
     }
 
