@@ -28,6 +28,11 @@ public final class Errors {
 
     private Errors() {}
 
+    /** Whether a script has failed only because of the memory that other scripts hold. */
+    static boolean isOfOtherScripts(String error) {
+        return error.startsWith(SCRIPTS_LACK_MEMORY) || error.startsWith(TOO_MANY_SCRIPTS);
+    }
+
     public static Reply crossSlot(int strictDatabase) {
         return new Reply.Failed("CROSSSLOT Keys in request don't hash to the same slot." + inStrict(strictDatabase));
     }

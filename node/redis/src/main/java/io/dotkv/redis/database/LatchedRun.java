@@ -540,8 +540,7 @@ final class LatchedRun {
         public void undoIfPossible(String error) {
             synchronized (LatchedRun.this) {
                 run.cutShort(error);
-                if ((error.startsWith(Errors.SCRIPTS_LACK_MEMORY) || error.startsWith(Errors.TOO_MANY_SCRIPTS))
-                        && mayGiveWay(client)) {
+                if (Errors.isOfOtherScripts(error) && mayGiveWay(client)) {
                     client.room().lacksAll();
                     lacksRoom = true;
                 }

@@ -314,6 +314,14 @@ final class StrictRun implements Keyspace {
     }
 
     @Override
+    public void undoIfPossible(String error) {
+        if (failure == null && Errors.isOfOtherScripts(error)) {
+            caller.room().lacksAll();
+            failure = new Result.NotApplied<>(NO_ROOM);
+        }
+    }
+
+    @Override
     public boolean isTentative() {
         return true;
     }
