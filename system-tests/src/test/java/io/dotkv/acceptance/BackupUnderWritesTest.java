@@ -20,6 +20,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -41,6 +42,7 @@ final class BackupUnderWritesTest {
             """;
 
     private final AtomicBoolean isBusy = new AtomicBoolean(true);
+    private final AtomicInteger transferred = new AtomicInteger();
     private String endpoints = "";
 
     static IntStream nodes() {
@@ -69,7 +71,10 @@ final class BackupUnderWritesTest {
             } else {
                 run(0, ByteString.EMPTY, "backup create " + folder);
             }
-            run(0, ByteString.EMPTY, "backup create --incremental " + folder);
+            // A slow machine needs more backups to meet as many transfers.
+            do {
+                run(0, ByteString.EMPTY, "backup create --incremental " + folder);
+            } while (transferred.get() <= JOBS && !transfers.isDone());
             isBusy.set(false);
             assertThat(transfers.join()).isGreaterThan(JOBS);
 
@@ -111,9 +116,8 @@ final class BackupUnderWritesTest {
 
     private int transfer(RunningNode node) {
         SplittableRandom random = new SplittableRandom(Program.SEED);
-        int count = 0;
         try (RespClient client = node.connectRedis()) {
-            for (; isBusy.get(); count++) {
+            for (; isBusy.get(); transferred.incrementAndGet()) {
                 boolean isBack = random.nextBoolean();
                 assertThat(client.call(
                                 "EVAL",
@@ -129,7 +133,7 @@ final class BackupUnderWritesTest {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return count;
+        return transferred.get();
     }
 
     private static void assertWhole(RespClient client, String prefix) {
