@@ -25,8 +25,6 @@ import org.jspecify.annotations.Nullable;
 /** A database of ordinary keys. It sends its commands to the client API as {@link RunCommands} operations. */
 final class AvailableDatabase implements Database {
 
-    private static final int MAX_RUNS = 32;
-
     /** After so many runs that have spilled in vain, a program commits as it goes, so that it gets done at all. */
     private static final int MAX_SPILLING_RUNS = 3;
 

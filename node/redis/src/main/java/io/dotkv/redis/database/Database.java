@@ -16,6 +16,9 @@ public interface Database {
     /** How many scripts of one client may share a commit. */
     int MAX_SCRIPTS = 64;
 
+    /** How often a program that gives way may run. */
+    int MAX_RUNS = 32;
+
     int number();
 
     /** Whether this database holds the strict keys. All other databases are available databases. */

@@ -110,19 +110,21 @@ final class StrictDatabase implements Database {
             databases.writesStrictly(number);
         }
         ReplyRoom.Hold hold = caller.room().hold();
-        return withRoom(caller.room(), () -> new Attempts<>(caller, scope, body).start(isBlind))
+        return withRoom(caller.room(), () -> new Attempts<>(caller, scope, body).start(isBlind), MAX_RUNS)
                 .whenComplete((_, _) -> hold.close());
     }
 
     /** A program waits for room without its copies, and outside of its turn, which those with room may need. */
     private static <T> CompletionStage<Result<T>> withRoom(
-            ReplyRoom room, Supplier<CompletionStage<Result<T>>> attempts) {
+            ReplyRoom room, Supplier<CompletionStage<Result<T>>> attempts, int runsLeft) {
         return attempts.get()
                 .thenCompose(result -> result instanceof Result.NotApplied<T>(Failure failure)
                                 && failure.equals(StrictRun.NO_ROOM)
+                                && runsLeft > 1
                         ? room.reserveForNextRun()
-                                .thenCompose(hasRoom ->
-                                        hasRoom ? withRoom(room, attempts) : CompletableFuture.completedFuture(result))
+                                .thenCompose(hasRoom -> hasRoom
+                                        ? withRoom(room, attempts, runsLeft - 1)
+                                        : CompletableFuture.completedFuture(result))
                         : CompletableFuture.completedFuture(result));
     }
 
