@@ -24,7 +24,10 @@ public enum Feature {
     WHOLE_CALLS(9),
 
     /** The last step of a long {@code LINSERT}. */
-    LONG_INSERTS(9);
+    LONG_INSERTS(9),
+
+    /** Homes that list the keys which a flush deletes. */
+    HOME_FLUSH(9);
 
     /** The format of this build. No feature and no data folder has a later one. */
     public static final int CURRENT_FORMAT = 9;

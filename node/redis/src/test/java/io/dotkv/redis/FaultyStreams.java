@@ -10,6 +10,7 @@ import io.dotkv.redis.forward.ToHome;
 import io.dotkv.replication.api.CommandHome;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.IssuedTicket;
+import io.dotkv.storage.api.Partitioning;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -118,6 +119,11 @@ public final class FaultyStreams implements ProgramStreams, CommandHome {
     @Override
     public Optional<NodeId> current(Consistency level) {
         return next == null ? home.current(level) : Optional.of(next);
+    }
+
+    @Override
+    public Optional<Partitioning> partitioning() {
+        return home.partitioning();
     }
 
     @Override

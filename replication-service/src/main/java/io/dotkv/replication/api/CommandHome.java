@@ -3,6 +3,7 @@ package io.dotkv.replication.api;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
+import io.dotkv.storage.api.Partitioning;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
@@ -39,6 +40,9 @@ public interface CommandHome {
 
     /** The version of the layout, which decides the order in which programs acquire their latches. */
     long layoutVersion();
+
+    /** Empty until this node is in a cluster. */
+    Optional<Partitioning> partitioning();
 
     /** The member that should run a script or transaction with these keys. Empty if none is better than this one. */
     Optional<NodeId> hostOf(Consistency level, int database, List<Bytes> keys);

@@ -5,7 +5,10 @@ import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.LatchRequest;
+import io.dotkv.commands.verbs.PartitionFlush;
 import io.dotkv.commands.verbs.Verbs;
+import io.dotkv.kernel.Bytes;
+import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.storage.api.Requests;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -178,6 +181,9 @@ public record RunCommands(
 
     /** The role that a request needs for its key. */
     public static Access accessOf(KeyRequest request) {
+        if (PartitionFlush.is(request)) {
+            return Access.Role.READ_WRITE.on(DatabaseKeys.databaseOf(request.key()), Bytes.EMPTY);
+        }
         Access.Role role = switch (request) {
             case LatchRequest _ -> Access.Role.READ_OR_WRITE;
             case Command command ->

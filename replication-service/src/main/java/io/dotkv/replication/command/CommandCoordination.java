@@ -6,11 +6,13 @@ import io.dotkv.commands.Executed;
 import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.LatchRequest;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.verbs.PartitionFlush;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Result;
+import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.api.StagedWrites;
 import io.dotkv.replication.coordinate.EarlierAttempt;
 import io.dotkv.replication.coordinate.EarlierAttempt.NotFound;
@@ -58,6 +60,9 @@ final class CommandCoordination {
 
     static final Result<Executed> NOT_WHOLE =
             new Result.Done<>(new Executed(Allowance.NOT_WHOLE, Executed.Effect.NONE, 0));
+
+    static final Result<Executed> NO_FLUSH =
+            new Result.Done<>(new Executed(PartitionFlush.DECLINED, Executed.Effect.NONE, 0));
 
     private static final String NO_ANSWER = "no answer";
     private static final String NO_HOME = "its replicas have not agreed on a home that this node reaches";
@@ -352,6 +357,7 @@ final class CommandCoordination {
                         && route.doubtful() == 0
                         && (hasFailed
                                 || sequence.operation().isWhole()
+                                || PartitionFlush.is(commands.getFirst())
                                 || !keysOfLong.isEmpty()
                                 || replyBytes
                                         >= Math.min(
@@ -389,6 +395,8 @@ final class CommandCoordination {
                 && mustBeWhole()
                 && (needsCatchUp(partition, node, command) || runLength(node) < commands.size())) {
             results.add(NOT_WHOLE);
+        } else if (node != null && PartitionFlush.is(command) && !mayFlushAt(node, partition, command)) {
+            results.add(NO_FLUSH);
         } else if (node != null) {
             return needsCatchUp(partition, node, command)
                     ? new CommandEffect.CatchUp(node, command.key(), idToAskFor(command))
@@ -415,6 +423,19 @@ final class CommandCoordination {
                     0);
         }
         return null;
+    }
+
+    /**
+     * Whether a replica may list and delete keys by itself. It must have all acknowledged commands, and nobody may need
+     * its deltas. Its call must also be unable to run late: by a ticket, or because it never leaves this process.
+     */
+    private boolean mayFlushAt(NodeId node, PartitionId partition, KeyRequest flush) {
+        RunCommands operation = sequence.operation();
+        return operation.holder() == 0
+                && !operation.mayBeRetry()
+                && targets.allowsFolding(operation)
+                && !needsCatchUp(partition, node, flush)
+                && (targets.hasEpochs(partition) || (targets.isSingleNode() && targets.runsWithoutWriteIds(node)));
     }
 
     /** Writes that may have run in a call without an epoch are settled one by one, like any others. */

@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableSet;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.LatchRequest;
+import io.dotkv.commands.verbs.PartitionFlush;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.RunCommands;
@@ -86,6 +87,7 @@ sealed interface CommandPath {
             return first.action() == LatchRequest.Action.ACQUIRE ? new LatchesInOrder() : new LatchesSideBySide();
         } else if (targets.hasCommonHome()
                 || operation.isWhole()
+                || PartitionFlush.is(requests.getFirst())
                 || operation.mayBeRetry()
                 || new CommandSequence(operation, 1).isAtomic()) {
             return new Sequence(1);

@@ -5,6 +5,7 @@ import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.LatchRequest;
+import io.dotkv.commands.verbs.PartitionFlush;
 import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Feature;
@@ -87,6 +88,9 @@ public final class CommandRequests {
         if (topology == null) {
             // The runner refuses the commands, with the error that there is no cluster yet.
             return runner.run(new CommandSequence(operation, 1));
+        }
+        if (PartitionFlush.is(requests.getFirst()) && !topology.supports(Feature.HOME_FLUSH)) {
+            return CompletableFuture.completedFuture(new Result.Done<>(List.of(CommandCoordination.NO_FLUSH)));
         }
         if (topology.format() < Feature.CURRENT_FORMAT
                 && !requests.stream().allMatch(each -> isKnown(each, topology))) {

@@ -128,6 +128,11 @@ public final class LocalHome implements CommandHome, HomeReports {
     }
 
     @Override
+    public Optional<Partitioning> partitioning() {
+        return Optional.ofNullable(topology.get()).map(Topology::partitioning);
+    }
+
+    @Override
     public long layoutVersion() {
         Topology under = topology.get();
         return under == null ? 0 : under.placement();

@@ -1,5 +1,6 @@
 package io.dotkv.storage.api;
 
+import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
@@ -9,6 +10,9 @@ import io.dotkv.kernel.RedisSlots;
 import io.dotkv.kernel.collections.ElementRows;
 import io.dotkv.kernel.collections.PopRow;
 import io.dotkv.storage.api.feed.HistoryRecord;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * Assigns keys to partitions, by the {@link PartitionRule} of their database. Any client can compute it.
@@ -60,6 +64,21 @@ public record Partitioning(int partitions, PartitionRules rules) {
                 partitionOfSlot(RedisSlots.of(key.bytes().array(), database == 0 ? 0 : DatabaseKeys.PREFIX_BYTES));
             case DATABASE -> partitionOfDatabase(database);
         };
+    }
+
+    /** A name of a database for each partition that can have its keys, in the order of the partitions. */
+    public List<Bytes> nameInEachPartition(int database) {
+        int count = switch (rules.of(database)) {
+            case KEY -> partitions;
+            case SLOT -> Math.min(partitions, RedisSlots.COUNT);
+            case DATABASE -> 1;
+        };
+        SortedMap<PartitionId, Bytes> names = new TreeMap<>();
+        for (int number = 0; names.size() < count; number++) {
+            Bytes name = Bytes.utf8("flush:" + number);
+            names.putIfAbsent(partitionOf(new Key(DatabaseKeys.stored(database, name))), name);
+        }
+        return List.copyOf(names.values());
     }
 
     /** The partition of a hash slot, in all databases that are partitioned by slot. */

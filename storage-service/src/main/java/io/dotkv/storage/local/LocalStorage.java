@@ -2,6 +2,7 @@ package io.dotkv.storage.local;
 
 import com.google.common.collect.Maps;
 import io.dotkv.commands.Command;
+import io.dotkv.commands.verbs.PartitionFlush;
 import io.dotkv.kernel.Actor;
 import io.dotkv.kernel.NodeIdentity;
 import io.dotkv.kernel.Row;
@@ -21,6 +22,7 @@ import io.dotkv.storage.api.PullMessage;
 import io.dotkv.storage.api.Refusal;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.RowListener;
+import io.dotkv.storage.api.RowPage;
 import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.StorageCall;
 import io.dotkv.storage.api.StorageDescription;
@@ -36,6 +38,7 @@ import io.dotkv.storage.assigned.ReplicaWrites;
 import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.cache.Caches;
 import io.dotkv.storage.collection.calls.CommandCalls;
+import io.dotkv.storage.collection.calls.FlushCall;
 import io.dotkv.storage.commit.BatchCalls;
 import io.dotkv.storage.commit.BatchPorts;
 import io.dotkv.storage.commit.BatchWaits;
@@ -266,12 +269,7 @@ public final class LocalStorage implements Storage {
             case Requests.Assume it -> it.answeredBy(assume(it.assignment()));
             case Requests.DueGroups it -> it.answeredBy(answer(state -> done(paxos.dueGroups(state))));
             case Requests.Changes it -> it.answeredBy(changes(it));
-            case Requests.Scan it ->
-                it.answeredBy(waits.read(
-                        it.placement() == 0 ? ReadRows.NONE : new ReadRows.Prefixed(it.prefix()),
-                        it.mayBeStale(),
-                        it.deadlineNanos(),
-                        () -> answer(state -> snapshotReads.scan(state, it, exportCheck(state)))));
+            case Requests.Scan it -> it.answeredBy(page(it));
             case Requests.Clocks it ->
                 it.answeredBy(after(
                         it.partitions().isEmpty() ? waits.briefly(_ -> true) : null,
@@ -310,8 +308,25 @@ public final class LocalStorage implements Storage {
         }
     }
 
+    private CompletionStage<Outcome<RowPage>> page(Requests.Scan scan) {
+        return waits.read(
+                scan.placement() == 0 ? ReadRows.NONE : new ReadRows.Prefixed(scan.prefix()),
+                scan.mayBeStale(),
+                scan.deadlineNanos(),
+                () -> answer(state -> snapshotReads.scan(state, scan, exportCheck(state))));
+    }
+
+    private CompletionStage<Outcome<List<Execution>>> flush(Requests.Execute call) {
+        FlushCall.Runner runner = (steps, summary) ->
+                unlessClosed(state -> commands.queue(state, steps, rowReaders.ofCommands(), summary));
+        return unlessClosed(state -> new FlushCall(state, call, runner).start(this::page, exportCheck(state)));
+    }
+
     /** Commands outside of epochs should see the commands that their client has run at the home just before. */
     private CompletionStage<Outcome<List<Execution>>> execute(Requests.Execute call) {
+        if (PartitionFlush.is(call.requests().getFirst())) {
+            return flush(call);
+        }
         CompletionStage<?> wait =
                 call.mode().epoch().isNone() && call.requests().getFirst() instanceof Command
                         ? waits.briefly(new ReadRows.OfCommands(call.requests()))

@@ -31,6 +31,20 @@ class PartitioningTest {
     }
 
     @Test
+    void eachPartitionOfADatabaseHasOneName() {
+        for (PartitionRule rule : PartitionRule.values()) {
+            Partitioning partitioning = new Partitioning(256, PartitionRules.BY_KEY.with(2, rule));
+            assertThat(partitioning.nameInEachPartition(2))
+                    .extracting(name -> partitioning
+                            .partitionOf(new Key(DatabaseKeys.stored(2, name)))
+                            .number())
+                    .isSorted()
+                    .doesNotHaveDuplicates()
+                    .hasSize(rule == PartitionRule.DATABASE ? 1 : 256);
+        }
+    }
+
+    @Test
     void eachDatabaseFollowsItsRule() {
         Partitioning mixed =
                 new Partitioning(256, PartitionRules.all(PartitionRule.SLOT).with(2, PartitionRule.DATABASE));

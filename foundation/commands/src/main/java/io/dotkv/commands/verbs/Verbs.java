@@ -52,7 +52,7 @@ public final class Verbs {
 
     static {
         Stream.of(
-                        List.of(VERSION, LISTED),
+                        List.of(VERSION, LISTED, PartitionFlush.VERB),
                         TransferVerbs.ALL,
                         KeyVerbs.ALL,
                         StringVerbs.ALL,
@@ -148,7 +148,14 @@ public final class Verbs {
 
     /** The features of the verbs that the last release lacks, by name. */
     private static final Map<String, Feature> NEW_VERBS = Map.of(
-            "xdelex", Feature.STREAM_DELETES, "xackdel", Feature.STREAM_DELETES, ".linsert", Feature.LONG_INSERTS);
+            "xdelex",
+            Feature.STREAM_DELETES,
+            "xackdel",
+            Feature.STREAM_DELETES,
+            ".linsert",
+            Feature.LONG_INSERTS,
+            ".flush",
+            Feature.HOME_FLUSH);
 
     private Verbs() {}
 

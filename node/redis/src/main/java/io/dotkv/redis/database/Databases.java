@@ -21,6 +21,7 @@ import io.dotkv.replication.api.ClientApi;
 import io.dotkv.replication.api.CommandHome;
 import io.dotkv.replication.api.Failure;
 import io.dotkv.replication.api.Result;
+import io.dotkv.storage.api.Partitioning;
 import java.util.List;
 import java.util.SequencedSet;
 import java.util.concurrent.CompletionStage;
@@ -160,6 +161,12 @@ public final class Databases {
         CommandHome known = home;
         int first = DatabaseKeys.databaseOf(scope.keys().getFirst());
         return known != null && known.existsForStored(settings.level(), first, Lists.transform(keys, Key::new));
+    }
+
+    /** Null if it is not known. */
+    public @Nullable Partitioning partitioning() {
+        CommandHome known = home;
+        return known == null ? null : known.partitioning().orElse(null);
     }
 
     long layoutVersion() {

@@ -45,9 +45,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of {@code FLUSHDB} or {@code FLUSHALL}. It sends a {@code DEL} for each key to the key's home, so all that
- * holds for a {@code DEL} holds for a flush. One round trip finds the keys of all small databases, and only the others
- * are listed page by page.
+ * One run of {@code FLUSHDB} or {@code FLUSHALL}. Each key's home runs a {@code DEL} of it, so all that
+ * holds for a {@code DEL} holds for a flush. One round trip finds the keys of all small databases. The others are
+ * listed by {@linkplain HomeFlush their homes}, or page by page here where the homes cannot do that.
  *
  * <p>Inside a program, the keys of the program's database are deleted as a part of that program. A separate delete
  * would wait for the latches that the program itself holds.
@@ -136,7 +136,7 @@ final class Flush {
                 .filter(database -> !session.caller().isStrict(database))
                 .toList();
         return endPops(available)
-                .thenCompose(_ -> inTurn(databases, this::emptyByPages))
+                .thenCompose(_ -> inTurn(databases, this::emptyAtHomesOrByPages))
                 .thenCompose(_ -> endPops(available));
     }
 
@@ -182,6 +182,19 @@ final class Flush {
                 .filter(slots::hasKey)
                 .toList();
         return delete(database, names, names);
+    }
+
+    private CompletionStage<?> emptyAtHomesOrByPages(int database) {
+        if (outer != null
+                || session.caller().isStrict(database)
+                || !session.share().covered().isAll()) {
+            return emptyByPages(database);
+        }
+        return new HomeFlush(session, database, () -> isBegun = true)
+                .run()
+                .thenCompose(isEmpty -> isEmpty
+                        ? CompletableFuture.completedFuture(null)
+                        : emptyByPages(database).thenApply(_ -> null));
     }
 
     /**

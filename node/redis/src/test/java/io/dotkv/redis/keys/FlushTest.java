@@ -2,6 +2,7 @@ package io.dotkv.redis.keys;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dotkv.commands.verbs.PartitionFlush;
 import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.DatabaseKeys;
 import io.dotkv.redis.SessionClient;
@@ -13,6 +14,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class FlushTest {
+    /** So many keys give each lane of a flush more than one page. */
+    private static final int ABANDONED = 6_000;
 
     @AutoClose
     private final SimulatedRedis redis = new SimulatedRedis();
@@ -93,30 +96,30 @@ class FlushTest {
     void anAbandonedFlushSparesWhatIsWrittenAfterwards() {
         abandonAFlush();
 
-        fillSeveralPages();
+        fill(ABANDONED);
         redis.pass(Duration.ofMinutes(1));
 
-        redis.client().expect("DBSIZE > 3000");
+        redis.client().expect("DBSIZE > " + ABANDONED);
     }
 
     @Test
-    void aSlowCallHoldsBackOnlyTheLaterPages() {
+    void aSlowCallHoldsBackOnlyTheLaterPagesOfItsLane() {
         abandonAFlush();
 
-        redis.client().expect("DBSIZE > 2000");
+        assertThat(Integer.parseInt(redis.client().call("DBSIZE"))).isBetween(1, ABANDONED / 4);
     }
 
     @Test
     void aLostDeleteFailsALargeFlush() {
         fillSeveralPages();
-        redis.loseCommands(command -> command.verb().equals(Verbs.DEL));
+        redis.loseCommands(PartitionFlush::is);
 
         assertThat(client.call("FLUSHDB")).startsWith("-");
     }
 
     /** The client leaves while the flush waits for the answer to its first deletes. */
     private void abandonAFlush() {
-        fillSeveralPages();
+        fill(ABANDONED);
         redis.delayNextAnswerOfCommands(Duration.ofSeconds(30));
         client.send("FLUSHDB");
         redis.pass(Duration.ofSeconds(1));
@@ -124,8 +127,12 @@ class FlushTest {
     }
 
     private void fillSeveralPages() {
+        fill(3_000);
+    }
+
+    private void fill(int keys) {
         SessionClient writer = redis.client();
-        for (int first = 0; first < 3_000; first += 100) {
+        for (int first = 0; first < keys; first += 100) {
             writer.expect(IntStream.range(first, first + 100)
                     .mapToObj(number -> " k" + number + " v")
                     .collect(Collectors.joining("", "MSET", " > OK")));

@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -144,6 +145,19 @@ public final class CommandCalls {
         } else if (!done.isEmpty()) {
             return done(done);
         }
+        return queue(state, request, readers, UnaryOperator.identity());
+    }
+
+    /**
+     * Gives a call to the shard of its first key.
+     *
+     * @param summary makes the answer, and the receipt, from the executions
+     */
+    public CompletionStage<Outcome<List<Execution>>> queue(
+            StorageState state,
+            Requests.Execute request,
+            CommandReaders readers,
+            UnaryOperator<List<Execution>> summary) {
         return switch (CommandTask.find(
                 state, request, request.requests().getFirst().key())) {
             case StorageState.NotTaken(Refusal refusal) -> CompletableFuture.completedFuture(Outcome.refused(refusal));
@@ -152,7 +166,8 @@ public final class CommandCalls {
                         found,
                         request,
                         shared,
-                        hasRoom.getAsBoolean() && shared.batches().havePeersRoom(found));
+                        hasRoom.getAsBoolean() && shared.batches().havePeersRoom(found),
+                        summary);
                 if (readers.fetches().areInUse()) {
                     readers.fetches().submit(task, needsOf(request), state::partitionOf, task::submit);
                 } else {

@@ -39,6 +39,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,6 +64,7 @@ final class CommandTask implements Task {
     private final Shared shared;
     private final Collection<Shard> shards;
     private final CommandSteps steps;
+    private final UnaryOperator<List<Execution>> summary;
     private final CompletableFuture<Outcome<List<Execution>>> answer = new CompletableFuture<>();
     private final List<Execution> done = new ArrayList<>();
     private final List<Replica> replicas = new ArrayList<>();
@@ -83,7 +85,14 @@ final class CommandTask implements Task {
             StagedPrograms programs,
             HomeBatches batches) {}
 
-    CommandTask(StorageState.Found first, Requests.Execute request, Shared shared, boolean mayAdd) {
+    /** @param summary makes the answer, and the receipt, from the executions */
+    CommandTask(
+            StorageState.Found first,
+            Requests.Execute request,
+            Shared shared,
+            boolean mayAdd,
+            UnaryOperator<List<Execution>> summary) {
+        this.summary = summary;
         this.first = first;
         this.request = request;
         this.shared = shared;
@@ -303,13 +312,14 @@ final class CommandTask implements Task {
         boolean hasChanged = Iterables.any(done, Execution::hasWritten);
         var _ = batch.join(
                         ticket != null && hasChanged
-                                ? List.of(ReceiptReplies.receiptOf(ticket, untilLastWrite(), receiptBytes))
+                                ? List.of(
+                                        ReceiptReplies.receiptOf(ticket, summary.apply(untilLastWrite()), receiptBytes))
                                 : List.of(),
                         request.deadlineNanos())
                 .thenAccept(end -> answer.complete(
                         end instanceof Outcome.Done<Boolean>(Boolean isCommitted) && !isCommitted
                                 ? Outcome.refused(first.state().recovers())
-                                : end.map(_ -> done)));
+                                : end.map(_ -> summary.apply(done))));
     }
 
     /** The reads after the last write need no receipt, because they can run again. */
@@ -402,7 +412,7 @@ final class CommandTask implements Task {
                 done.set(index, done.get(index).durable(replicas.get(index).fence()));
             }
         }
-        answer.complete(Outcome.done(done));
+        answer.complete(Outcome.done(summary.apply(done)));
     }
 
     @Override
