@@ -49,7 +49,7 @@ class FlushAtHomeTest {
     /** With this padding, 80 names are too many for one round trip. */
     private static final String PADDING = "x".repeat(1_000);
 
-    private int scans;
+    private int fullPages;
     private boolean losesAnswer;
     private boolean delaysCall;
     private Supplier<CompletionStage<Outcome<List<Execution>>>> delayed = () -> {
@@ -71,7 +71,7 @@ class FlushAtHomeTest {
 
         run("n" + nodes, "FLUSHDB");
 
-        assertThat(scans).isZero();
+        assertThat(fullPages).isZero();
         assertThat(run("n1", "DBSIZE;SELECT 0;DBSIZE")).containsExactly("0", "1");
     }
 
@@ -99,9 +99,9 @@ class FlushAtHomeTest {
         losesAnswer = true;
         for (ScriptedNode node : c.nodes()) {
             fill("n1", 80, PADDING);
-            scans = 0;
+            fullPages = 0;
             run(node.name(), "FLUSHDB");
-            assertThat(scans).isZero();
+            assertThat(fullPages).isZero();
             assertThat(run("n1", "DBSIZE")).containsExactly("0");
         }
         assertThat(losesAnswer).isFalse();
@@ -149,7 +149,7 @@ class FlushAtHomeTest {
             public Storage client(NodeId caller, NodeId node, Storage real) {
                 return new TamperedStorage(real)
                         .on(Requests.Scan.class, scan -> {
-                            scans += scan.mode() == ScanMode.MERGE ? 0 : 1;
+                            fullPages += scan.mode() == ScanMode.WALK && scan.limit() > 500 ? 1 : 0;
                             return real.call(scan);
                         })
                         .on(Requests.Execute.class, call -> execute(real, call));

@@ -170,7 +170,11 @@ public final class Requester {
      * its own. And a refusal for its rate would undo the scripts on which that rate was spent.
      */
     boolean needsOwnCommits() {
-        return onDone != null || Objects.requireNonNull(context).caller().hasRateLimit();
+        return onDone != null || hasRateLimit();
+    }
+
+    public boolean hasRateLimit() {
+        return Objects.requireNonNull(context).caller().hasRateLimit();
     }
 
     /** Whether somebody sees its operations, and tells its writes from others by their events. */

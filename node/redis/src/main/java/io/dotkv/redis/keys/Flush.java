@@ -54,6 +54,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Flush {
 
+    private static final int FIRST_PAGE_KEYS = 64;
+
     private final Session session;
     private final Request request;
     private final @Nullable Keyspace outer;
@@ -184,17 +186,26 @@ final class Flush {
         return delete(database, names, names);
     }
 
+    /**
+     * While a replica is away, no database is known to be small, so a short first page finds those. A limit of a user's
+     * rate counts each delete, and so needs the pages.
+     */
     private CompletionStage<?> emptyAtHomesOrByPages(int database) {
+        Requester caller = session.caller();
         if (outer != null
-                || session.caller().isStrict(database)
+                || caller.isStrict(database)
+                || caller.hasRateLimit()
                 || !session.share().covered().isAll()) {
             return emptyByPages(database);
         }
-        return new HomeFlush(session, database, () -> isBegun = true)
-                .run()
+        return KeyListing.all(session, database, null)
+                .pageToDelete(KeyPlace.START, FIRST_PAGE_KEYS)
+                .thenCompose(page -> page.isLast()
+                        ? delete(database, page.names(), page.names()).thenApply(_ -> true)
+                        : new HomeFlush(session, database, () -> isBegun = true).run())
                 .thenCompose(isEmpty -> isEmpty
-                        ? CompletableFuture.completedFuture(null)
-                        : emptyByPages(database).thenApply(_ -> null));
+                        ? CompletableFuture.completedFuture(true)
+                        : emptyByPages(database).thenApply(_ -> true));
     }
 
     /**
@@ -211,10 +222,11 @@ final class Flush {
             if (next == null) {
                 return delete(database, page.names(), page.names()).thenApply(_ -> false);
             }
-            return deletePage(database, page.names()).thenCombine(listing.pageToDelete(next), (_, following) -> {
-                listed[0] = following;
-                return true;
-            });
+            return deletePage(database, page.names())
+                    .thenCombine(listing.pageToDelete(next, KeyListing.MAX_PAGE_KEYS), (_, following) -> {
+                        listed[0] = following;
+                        return true;
+                    });
         });
     }
 

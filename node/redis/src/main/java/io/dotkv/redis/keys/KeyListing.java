@@ -170,9 +170,9 @@ record KeyListing(
         return read(new Reading(this, from, count, PageUse.REPLY));
     }
 
-    /** Reads a full page in which the keys of a partition stay together. */
-    CompletionStage<KeyPage> pageToDelete(KeyPlace from) {
-        return read(new Reading(this, from, MAX_PAGE_KEYS, PageUse.DELETE));
+    /** Reads a page in which the keys of a partition stay together. */
+    CompletionStage<KeyPage> pageToDelete(KeyPlace from, int count) {
+        return read(new Reading(this, from, count, PageUse.DELETE));
     }
 
     /** The place behind a name. */

@@ -110,7 +110,7 @@ class FlushTest {
     }
 
     @Test
-    void aLostDeleteFailsALargeFlush() {
+    void aLostCallFailsALargeFlush() {
         fillSeveralPages();
         redis.loseCommands(PartitionFlush::is);
 
