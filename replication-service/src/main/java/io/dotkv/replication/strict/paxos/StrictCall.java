@@ -17,6 +17,8 @@ public record StrictCall(Key row, Transaction transaction, TransactionId id, boo
     /** How error messages begin. */
     public String subject() {
         return (transaction.isRead() ? "The strict read of " : "The strict write of ")
-                + KeyText.of(new Key(KeySpace.KEYS.nameOf(row)));
+                + (row.bytes().startsWith(KeySpace.RESTORES.prefix())
+                        ? "the cluster's record of backups and restores"
+                        : KeyText.of(new Key(KeySpace.KEYS.nameOf(row))));
     }
 }
