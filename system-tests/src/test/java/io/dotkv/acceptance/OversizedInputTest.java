@@ -86,7 +86,7 @@ final class OversizedInputTest {
             SETBIT;k;99999999999;1                                                  | out of range
             EVAL;return string.rep('x', 2^30);0                                     | OOM
             EVAL;local all = {} while true do all[#all + 1] = {} end;0              | OOM
-            EVAL;redis.call('sadd', 's', 1) return redis.call('srandmember', 's', -2^30);0 | 250000 items
+            EVAL;redis.call('sadd', 's', 1) return redis.call('srandmember', 's', -2^30);0 | the reply needs more than
             """)
     void aShortCommandThatAsksForTooMuchIsRefused(String words, String limit) throws Exception {
         together(() -> {

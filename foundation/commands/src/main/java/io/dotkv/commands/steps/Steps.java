@@ -49,11 +49,14 @@ public abstract class Steps {
      *
      * @param command one for which steps {@linkplain #areNeededFor are needed}, or one that a replica has refused as
      *     too long. In the second case, the replica has already checked the command's options and the type of the key
+     * @param seed for a command that picks at random
      */
-    public static @Nullable Steps of(Command command) {
+    public static @Nullable Steps of(Command command, long seed) {
         return switch (command.verb().name()) {
             case "lpop", "rpop", "spop", "zpopmin", "zpopmax" ->
                 command.arguments().isEmpty() ? null : new PopSteps(command);
+            case "srandmember", "hrandfield", "zrandmember" ->
+                command.arguments().isEmpty() ? null : new PickSteps(command, seed);
             case "lrange", "ltrim", "zremrangebyrank" -> new IndexSteps(command);
             case "zrange", "zrevrange", "zrangebyscore", "zrevrangebyscore", "zrangebylex", "zrevrangebylex" ->
                 RangeSteps.of(command);

@@ -3,6 +3,7 @@ package io.dotkv.commands.steps;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dotkv.commands.Allowance;
+import io.dotkv.commands.Argument;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Reply;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -66,6 +68,9 @@ class StepsTest {
                         "zremrangebyscore",
                         "hgetall",
                         "linsert",
+                        "srandmember",
+                        "hrandfield",
+                        "zrandmember",
                         "hsetex");
     }
 
@@ -149,7 +154,7 @@ class StepsTest {
         MemoryValue copy =
                 stored == null ? new MemoryValue() : MemoryValue.decode(stored, key.endMillis(), Bytes.utf8("v"));
         Reply whole = run(key, command);
-        Steps steps = whole instanceof Reply.Failed || stored == null ? null : Steps.of(command);
+        Steps steps = whole instanceof Reply.Failed || stored == null ? null : Steps.of(command, commands);
         if (steps == null || whole.equals(Reply.NIL_ARRAY) || isEmptyRange(whole)) {
             return false;
         }
@@ -161,7 +166,9 @@ class StepsTest {
             assertThat(copy.size(Kind.SET)).isEqualTo(key.size(Kind.SET));
             return true;
         }
-        if (List.of("smembers", "hgetall", "hkeys", "hvals").contains(verb)) {
+        if (verb.contains("rand")) {
+            assertPicksAreAlike(command, (Reply.Items) reply, (Reply.Items) whole, key);
+        } else if (List.of("smembers", "hgetall", "hkeys", "hvals").contains(verb)) {
             assertThat(((Reply.Items) reply).shape()).isEqualTo(((Reply.Items) whole).shape());
             assertThat(Steps.itemsOf(reply)).containsExactlyInAnyOrderElementsOf(Steps.itemsOf(whole));
         } else {
@@ -169,6 +176,25 @@ class StepsTest {
         }
         assertThat(contentOf(copy)).as("%s", command).isEqualTo(contentOf(key));
         return true;
+    }
+
+    private void assertPicksAreAlike(Command command, Reply.Items stepped, Reply.Items whole, MemoryValue key) {
+        List<Bytes> forAll = new ArrayList<>(command.arguments());
+        forAll.set(0, Argument.of(1_000));
+        int width = forAll.size();
+        List<List<Reply>> all =
+                windowsOf(Steps.itemsOf(run(key, new Command(command.verb(), command.key(), forAll))), width);
+        List<List<Reply>> picks = windowsOf(stepped.items(), width);
+        assertThat(stepped.shape()).isEqualTo(whole.shape());
+        assertThat(stepped.items()).hasSameSizeAs(whole.items());
+        assertThat(all).containsAll(picks);
+        if (Argument.integer(command.arguments().getFirst()) > 0) {
+            assertThat(picks).doesNotHaveDuplicates();
+        }
+    }
+
+    private static List<List<Reply>> windowsOf(List<Reply> items, int width) {
+        return items.stream().gather(Gatherers.windowFixed(width)).toList();
     }
 
     /** No replica refuses an empty reply as too long, and no step would tell its shape. */
@@ -246,7 +272,7 @@ class StepsTest {
     }
 
     private static Steps stepsOf(Command command) {
-        return Objects.requireNonNull(Steps.of(command));
+        return Objects.requireNonNull(Steps.of(command, 0));
     }
 
     private Reply finish(Steps steps, MemoryValue key) {

@@ -64,7 +64,7 @@ record LongCommands(
         if (first.reply().equals(Allowance.POSTPONED)) {
             return run(List.of(command)).thenApply(List::getFirst);
         }
-        return Reply.hasCause(first.reply(), Reply.Cause.TOO_LONG) && Steps.of(command) != null
+        return Reply.hasCause(first.reply(), Reply.Cause.TOO_LONG) && Steps.of(command, 0) != null
                 ? runInSteps(command)
                 : done(first);
     }

@@ -31,7 +31,7 @@ final class StepRun {
 
     /** @param send runs a step under the latch of its key */
     StepRun(Command command, Databases databases, Requester caller, Function<Command, CompletionStage<Executed>> send) {
-        this.steps = Objects.requireNonNull(Steps.of(command));
+        this.steps = Objects.requireNonNull(Steps.of(command, caller.newId().high()));
         this.trials = steps.trials().iterator();
         this.databases = databases;
         this.send = send;

@@ -1,13 +1,11 @@
 package io.dotkv.redis.keys;
 
-import io.dotkv.commands.Allowance;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Doubles;
 import io.dotkv.commands.EventClass;
 import io.dotkv.commands.Reply;
-import io.dotkv.commands.ReplyItems;
 import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
@@ -17,10 +15,12 @@ import io.dotkv.redis.Request;
 import io.dotkv.redis.database.Errors;
 import io.dotkv.redis.database.KeyNames;
 import io.dotkv.redis.database.Keyspace;
+import io.dotkv.redis.database.ReplyRoom;
 import io.dotkv.redis.session.CommandSpec;
 import io.dotkv.redis.session.CommandSpec.Flag;
 import io.dotkv.redis.session.CommandTable;
 import io.dotkv.redis.session.KeyPositions;
+import io.dotkv.redis.session.Session;
 import io.dotkv.redis.session.StepEvents;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -35,14 +35,24 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code SORT} and {@code SORT_RO}. They sort at most as many elements as fit into a reply. Text is ordered by its
- * bytes.
+ * {@code SORT} and {@code SORT_RO}. They sort in memory, which their client reserves. Text is ordered by its bytes.
  */
 final class SortCommand {
 
     private static final Bytes SELF = Bytes.utf8("#");
 
+    /** What an element, or the lookup of a pattern for it, takes beside its bytes. */
+    private static final int ITEM_BYTES = 128;
+
+    private static final long LEAST_BYTES = 48 << 20;
+
+    /** A sort of this much takes about a second, in which its thread serves no other client. */
+    private static final long MOST_BYTES = 192 << 20;
+
     private final Keyspace keyspace;
+    private final ReplyRoom room;
+    private final ReplyRoom.Hold hold;
+    private final long maxBytes;
     private final List<Bytes> gets = new ArrayList<>();
     private Bytes by = SELF;
     private boolean sorts = true;
@@ -55,8 +65,12 @@ final class SortCommand {
     private record Weighed(
             Bytes element, double score, @Nullable Bytes text) {}
 
-    private SortCommand(Keyspace keyspace) {
+    private SortCommand(Session session, Keyspace keyspace) {
         this.keyspace = keyspace;
+        this.room = session.caller().room();
+        this.hold = room.hold();
+        this.maxBytes =
+                Math.clamp(session.databases().settings().memory().replies().maxBytes(), LEAST_BYTES, MOST_BYTES);
     }
 
     static void addTo(CommandTable table) {
@@ -65,14 +79,14 @@ final class SortCommand {
                         "sort",
                         -2,
                         KeyPositions.firstAndStored(2),
-                        (_, request, keyspace) -> new SortCommand(keyspace).run(request, true),
+                        (session, request, keyspace) -> new SortCommand(session, keyspace).start(request, true),
                         Flag.WRITE),
                 StepEvents.storing(EventClass.LIST, "sortstore"));
         table.add(CommandSpec.program(
                 "sort_ro",
                 -2,
                 KeyPositions.FIRST,
-                (_, request, keyspace) -> new SortCommand(keyspace).run(request, false),
+                (session, request, keyspace) -> new SortCommand(session, keyspace).start(request, false),
                 Flag.READONLY));
     }
 
@@ -99,6 +113,12 @@ final class SortCommand {
         }
     }
 
+    private CompletionStage<Reply> start(Request request, boolean mayStore) {
+        return CompletableFuture.completedFuture(request)
+                .thenCompose(_ -> run(request, mayStore))
+                .whenComplete((_, _) -> hold.close());
+    }
+
     private CompletionStage<Reply> run(Request request, boolean mayStore) {
         readOptions(request.after(1).iterator(), mayStore);
         return Described.all(KeyPositions.FIRST.in(request), keyspace)
@@ -111,7 +131,7 @@ final class SortCommand {
                                 .toList(),
                         gets.isEmpty() ? List.of(SELF) : gets))
                 .thenCompose(found -> store == null
-                        ? CompletableFuture.completedFuture(Reply.array(found))
+                        ? CompletableFuture.completedFuture(replyOf(found))
                         : new Destination(keyspace, store, Kind.LIST, 0)
                                 .finish(found.stream()
                                         .map(one -> Element.field(
@@ -120,16 +140,32 @@ final class SortCommand {
                                         .toList()));
     }
 
+    private Reply replyOf(List<Reply> found) {
+        Reply reply = Reply.array(found);
+        hold.resizeReply(Reply.weightBytes(reply));
+        return reply;
+    }
+
+    private long bounded(long bytes) {
+        if (bytes > maxBytes) {
+            throw new CommandException("ERR sorting needs more than the " + (maxBytes >> 20)
+                    + " MiB that this node has for it: use a sorted set");
+        }
+        return bytes;
+    }
+
     /** Reads the elements of a key. A set has no order of its own, so its members are sorted by their bytes. */
     private CompletionStage<List<Bytes>> elementsOf(Described key) {
         key.requireOneOf(Kind.LIST, Kind.SET, Kind.SORTED_SET);
-        Allowance allowance = Allowance.ofReply();
+        hold.resize(bounded(key.size() * ITEM_BYTES));
         List<Bytes> all = new ArrayList<>();
         return key.read(keyspace, page -> {
+                    long bytes = hold.bytes();
                     for (Element element : page) {
                         all.add(key.kind() == Kind.LIST ? element.value() : element.name());
-                        allowance.take(all.getLast().length());
+                        bytes += all.getLast().length();
                     }
+                    hold.resize(bounded(bytes));
                     return CompletableFuture.completedFuture(true);
                 })
                 .thenApply(_ -> key.kind() == Kind.SET ? all.stream().sorted().toList() : all);
@@ -166,18 +202,30 @@ final class SortCommand {
 
     /** Looks up each pattern for each element. Each result is a bulk string or nil. */
     private CompletionStage<List<Reply>> lookUp(List<Bytes> elements, List<Bytes> patterns) {
-        Allowance asked = Allowance.ofReply();
-        asked.expect((long) elements.size() * patterns.size());
+        if (patterns.equals(List.of(SELF))) {
+            return CompletableFuture.completedFuture(
+                    elements.stream().map(Reply::of).toList());
+        }
+        long elementBytes = elements.stream().mapToLong(Bytes::length).sum();
+        long lookupBytes = 0;
+        for (Bytes pattern : patterns) {
+            lookupBytes =
+                    bounded(lookupBytes + elementBytes + (long) elements.size() * (ITEM_BYTES + pattern.length()));
+        }
+        hold.resize(hold.bytes() + lookupBytes);
+        return room.cover().thenCompose(_ -> read(elements, patterns));
+    }
+
+    private CompletionStage<List<Reply>> read(List<Bytes> elements, List<Bytes> patterns) {
         List<Optional<Command>> lookups = new ArrayList<>();
         for (Bytes element : elements) {
-            for (Bytes pattern : patterns) {
-                asked.take((long) element.length() + pattern.length());
-                lookups.add(commandOf(textOf(pattern), element));
-            }
+            patterns.forEach(pattern -> lookups.add(commandOf(textOf(pattern), element)));
         }
         return keyspace.run(lookups.stream().flatMap(Optional::stream).toList()).thenApply(replies -> {
+            hold.resize(hold.bytes()
+                    + replies.stream().mapToLong(Reply::weightBytes).sum());
             Iterator<Reply> read = replies.iterator();
-            ReplyItems found = new ReplyItems();
+            List<Reply> found = new ArrayList<>(lookups.size());
             for (int at = 0; at < lookups.size(); at++) {
                 Reply value = lookups.get(at).isPresent()
                         ? read.next()
@@ -187,7 +235,7 @@ final class SortCommand {
                                         : null);
                 found.add(Errors.hasCode(value, CommandException.WRONG_TYPE) ? Reply.NIL : Errors.orThrow(value));
             }
-            return ReplyParts.items(found.array());
+            return found;
         });
     }
 

@@ -60,6 +60,15 @@ class LongCommandsTest {
     }
 
     @Test
+    void moreItemsThanOneReplyOfAReplicaAreSortedAndPicked() {
+        client.expect("RPUSH list" + many(at -> "" + at % 2) + " > 17000\nSADD one m > 1");
+
+        assertThat(client.call("SORT list" + " GET #".repeat(16)).split(",")).hasSize(16 * MANY);
+        assertThat(client.call("SORT list" + " GET #".repeat(500))).startsWith("-ERR sorting needs more than the");
+        assertThat(client.call("SRANDMEMBER one -260000").split(",")).hasSize(260_000);
+    }
+
+    @Test
     void aWatchedTransactionSpillsAndCommitsOnce() {
         client.expect("WATCH long > OK");
         int before = redis.commits();
