@@ -113,7 +113,7 @@ final class StrictRun implements Keyspace {
         return read.thenAccept(result -> {
             switch (result) {
                 case Result.Done<List<StrictOperation.Entry>>(List<StrictOperation.Entry> entries) -> take(entries);
-                case Result.Failed<?> failed -> failure = new Result.NotApplied<>(failed.failure());
+                case Result.Failed<?> failed -> fail(failed.failure());
             }
         });
     }
@@ -141,10 +141,18 @@ final class StrictRun implements Keyspace {
                 .toList());
     }
 
+    /** The program may go on for a while, so the copies must go now: the last one may be one that had no room. */
+    private void fail(Failure why) {
+        failure = new Result.NotApplied<>(why);
+        copies.clear();
+        effects.clear();
+        kept.resize(0);
+    }
+
     private void hold(long bytes) {
         heldBytes += bytes;
         if (heldBytes > MAX_BYTES && failure == null) {
-            failure = new Result.NotApplied<>(TOO_LARGE);
+            fail(TOO_LARGE);
         }
         reserve(bytes);
     }
@@ -155,7 +163,7 @@ final class StrictRun implements Keyspace {
         } else if (caller.room().tryReserve(COPIES_OF_VALUE * bytes)) {
             kept.resize(kept.bytes() + COPIES_OF_VALUE * bytes);
         } else {
-            failure = new Result.NotApplied<>(NO_ROOM);
+            fail(NO_ROOM);
         }
     }
 
@@ -214,7 +222,7 @@ final class StrictRun implements Keyspace {
                                         Reply.of(verdict.numbers().get(at)));
                             }
                         }
-                        case Result.Failed<?> failed -> failure = new Result.NotApplied<>(failed.failure());
+                        case Result.Failed<?> failed -> fail(failed.failure());
                     }
                 });
     }
@@ -254,7 +262,7 @@ final class StrictRun implements Keyspace {
                 command, nowMillis, caller.newId(), databases.settings().maxValueBytes());
         computedNanos += databases.clock().monotonicNanos() - beganNanos;
         if (computedNanos > MAX_NANOS) {
-            failure = new Result.NotApplied<>(TOO_SLOW);
+            fail(TOO_SLOW);
         }
         if (executed.reply() instanceof Reply.Failed error
                 && error.text().endsWith(Slot.remedyBeyond(databases.settings().maxValueBytes()))) {
@@ -317,7 +325,7 @@ final class StrictRun implements Keyspace {
     public void undoIfPossible(String error) {
         if (failure == null && Errors.isOfOtherScripts(error)) {
             caller.room().lacksAll();
-            failure = new Result.NotApplied<>(NO_ROOM);
+            fail(NO_ROOM);
         }
     }
 
