@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param maxReplyBytes the memory that the caller has reserved for the replies. A command with a larger reply may fail
  *     with {@link Failure.NeedsRoom}, and no later write has then begun
  * @param isWhole whether the commands must all run in one step, as {@link Requests.Execute.Option#WHOLE} says. There
- *     may then be {@value #MAX_WHOLE_COMMANDS} of them
+ *     may then be {@value #MAX_WHOLE_WRITES} writes, or any number of reads
  */
 public record RunCommands(
         List<? extends KeyRequest> requests,
@@ -59,7 +59,7 @@ public record RunCommands(
     /** The most commands of one operation. */
     public static final int MAX_COMMANDS = 256;
 
-    public static final int MAX_WHOLE_COMMANDS = 1_024;
+    public static final int MAX_WHOLE_WRITES = 1_024;
 
     /** For a caller that has reserved nothing for the replies. */
     public RunCommands(

@@ -71,7 +71,9 @@ final class WholeCall {
         for (Command command : commands) {
             bytes += command.sizeBytes();
         }
-        return commands.size() <= RunCommands.MAX_WHOLE_COMMANDS && bytes <= MAX_BYTES;
+        return bytes <= MAX_BYTES
+                && (commands.size() <= RunCommands.MAX_WHOLE_WRITES
+                        || !commands.getFirst().writes());
     }
 
     private CompletionStage<List<Executed>> take(

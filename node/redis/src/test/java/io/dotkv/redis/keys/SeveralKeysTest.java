@@ -101,6 +101,19 @@ class SeveralKeysTest {
         client.expect("EXISTS small large > 0");
     }
 
+    @Test
+    void aReadOfThousandsOfKeysIsOneOperation() {
+        SessionClient client = redis.client();
+        client.expect("MSET k1 v k3000 v > OK");
+        int before = redis.operations(0);
+
+        client.expect(IntStream.rangeClosed(1, 3_000)
+                .mapToObj(at -> " k" + at)
+                .collect(Collectors.joining("", "EXISTS", " > 2")));
+
+        assertThat(redis.operations(0) - before).isOne();
+    }
+
     /** Each key is read by pages of 1,000, and in database 0 is stored by element. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
