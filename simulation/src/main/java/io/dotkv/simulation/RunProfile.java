@@ -204,7 +204,8 @@ public record RunProfile(
                         // So little that summaries and hot rows are forgotten.
                         4 << 10,
                         32 << 10,
-                        logBudget),
+                        logBudget,
+                        ReplicaSettings.LATCH_BUDGET),
                 Duration.ofSeconds(1),
                 1 << 20);
     }

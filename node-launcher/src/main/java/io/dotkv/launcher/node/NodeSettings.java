@@ -26,6 +26,7 @@ import io.dotkv.storage.api.provider.EngineSettings;
 import io.dotkv.storage.grpc.codec.ProcessInfo;
 import io.dotkv.storage.grpc.exchange.MemoryQuotas;
 import io.dotkv.storage.local.StorageSettings;
+import io.dotkv.storage.replica.ReplicaSettings;
 import io.dotkv.telemetry.live.InitialSettings;
 import io.dotkv.telemetry.live.LiveSettings;
 import io.dotkv.telemetry.metrics.MetricsSettings;
@@ -152,7 +153,8 @@ record NodeSettings(
                         .with(storage.retention())
                         .withLogBudget(storage.catchUpWrites())
                         .withSummaryBytes(memory.rowSummaryBytes())
-                        .withHotRowBytes(memory.hotRowBytes()))
+                        .withHotRowBytes(memory.hotRowBytes())
+                        .withLatchBudget(Math.max(ReplicaSettings.LATCH_BUDGET, memory.latches())))
                 .with(usual.shards()
                         .withQueueBytes(
                                 memory.shardQueueBytes() / usual.threads().shards()));

@@ -5,6 +5,7 @@ import io.dotkv.storage.api.engine.EngineException;
 import io.dotkv.storage.assigned.StorageState;
 import io.dotkv.storage.ports.StoragePorts;
 import io.dotkv.storage.replica.Replica;
+import io.dotkv.storage.replica.ReplicaSettings;
 import io.dotkv.storage.replica.SharedBudgets;
 import io.dotkv.storage.shard.EngineHealth;
 import org.slf4j.Logger;
@@ -44,7 +45,7 @@ final class PeriodicWork {
     }
 
     void start(StorageSettings settings, RoomCheck room) {
-        every(EngineHealth.LOOK_NANOS, () -> look(room, settings.replicas().logBudget()));
+        every(EngineHealth.LOOK_NANOS, () -> look(room, settings.replicas()));
         every(AGE_NANOS, () -> {
             var _ = readers.answer(this::age);
         });
@@ -82,7 +83,7 @@ final class PeriodicWork {
         }
     }
 
-    private void look(RoomCheck room, long logBudget) {
+    private void look(RoomCheck room, ReplicaSettings settings) {
         long nowNanos = environment.clock().monotonicNanos();
         if (assigned.isReleasing()) {
             var _ = readers.answer(() -> {
@@ -98,7 +99,7 @@ final class PeriodicWork {
         if (state != null) {
             loss.look(state);
             powerLoss.look(state);
-            SharedBudgets.divide(state.held(), logBudget);
+            SharedBudgets.divide(state.held(), settings.logBudget(), settings.latchBudget());
             for (Replica replica : state.held()) {
                 replica.maintenance().peers().sample(replica.reading().clock(), nowNanos);
             }

@@ -19,6 +19,8 @@ import io.dotkv.storage.api.feed.Retention;
  *     KiB; a node takes it from its memory plan
  * @param logBudget how many events the logs of a storage may keep together. A replica that has missed more is brought
  *     up to date by a comparison of all its rows. Default {@value #LOG_BUDGET}
+ * @param latchBudget how many latches the replicas of a storage may hold together, and how many stamps of watched keys.
+ *     Default {@value #LATCH_BUDGET}; a node takes it from its memory plan
  */
 public record ReplicaSettings(
         KeyLimits keyLimits,
@@ -27,8 +29,10 @@ public record ReplicaSettings(
         Retention history,
         long summaryBytes,
         long hotRowBytes,
-        long logBudget) {
+        long logBudget,
+        long latchBudget) {
     public static final long LOG_BUDGET = 4_194_304;
+    public static final long LATCH_BUDGET = 131_072;
 
     static final int PULL_BYTES = 64 << 10;
     private static final long LEAST_RANGE_BYTES = 4 << 10;
@@ -42,7 +46,7 @@ public record ReplicaSettings(
 
     /** Without history, and with logs that keep only their retention. */
     public ReplicaSettings(KeyLimits keyLimits, long logRetention, int pullBytes) {
-        this(keyLimits, logRetention, pullBytes, Retention.NONE, SUMMARY_BYTES, HOT_ROW_BYTES, 0);
+        this(keyLimits, logRetention, pullBytes, Retention.NONE, SUMMARY_BYTES, HOT_ROW_BYTES, 0, LATCH_BUDGET);
     }
 
     public ReplicaSettings {
@@ -57,22 +61,32 @@ public record ReplicaSettings(
     }
 
     public ReplicaSettings withKeyLimits(KeyLimits limits) {
-        return new ReplicaSettings(limits, logRetention, pullBytes, history, summaryBytes, hotRowBytes, logBudget);
+        return new ReplicaSettings(
+                limits, logRetention, pullBytes, history, summaryBytes, hotRowBytes, logBudget, latchBudget);
     }
 
     public ReplicaSettings with(Retention other) {
-        return new ReplicaSettings(keyLimits, logRetention, pullBytes, other, summaryBytes, hotRowBytes, logBudget);
+        return new ReplicaSettings(
+                keyLimits, logRetention, pullBytes, other, summaryBytes, hotRowBytes, logBudget, latchBudget);
     }
 
     public ReplicaSettings withSummaryBytes(long bytes) {
-        return new ReplicaSettings(keyLimits, logRetention, pullBytes, history, bytes, hotRowBytes, logBudget);
+        return new ReplicaSettings(
+                keyLimits, logRetention, pullBytes, history, bytes, hotRowBytes, logBudget, latchBudget);
     }
 
     public ReplicaSettings withHotRowBytes(long bytes) {
-        return new ReplicaSettings(keyLimits, logRetention, pullBytes, history, summaryBytes, bytes, logBudget);
+        return new ReplicaSettings(
+                keyLimits, logRetention, pullBytes, history, summaryBytes, bytes, logBudget, latchBudget);
     }
 
     public ReplicaSettings withLogBudget(long events) {
-        return new ReplicaSettings(keyLimits, logRetention, pullBytes, history, summaryBytes, hotRowBytes, events);
+        return new ReplicaSettings(
+                keyLimits, logRetention, pullBytes, history, summaryBytes, hotRowBytes, events, latchBudget);
+    }
+
+    public ReplicaSettings withLatchBudget(long latches) {
+        return new ReplicaSettings(
+                keyLimits, logRetention, pullBytes, history, summaryBytes, hotRowBytes, logBudget, latches);
     }
 }

@@ -9,16 +9,13 @@ import java.util.function.ToLongFunction;
  * database. Each replica has a minimum of its own, and can exceed its share until the next division. Any thread.
  */
 public final class SharedBudgets {
-    static final int LATCHES = 131_072;
-    static final int WATCH_STAMPS = 131_072;
-
     private SharedBudgets() {}
 
     /** Call this several times a second, with all replicas of the storage. */
-    public static void divide(List<Replica> held, long logBudget) {
+    public static void divide(List<Replica> held, long logBudget, long latchBudget) {
         long events = limit(logBudget, held, each -> each.reading().logRecords());
-        long latches = limit(LATCHES, held, each -> each.holds().latches().size());
-        long stamps = limit(WATCH_STAMPS, held, each -> each.memory().stamps().size());
+        long latches = limit(latchBudget, held, each -> each.holds().latches().size());
+        long stamps = limit(latchBudget, held, each -> each.memory().stamps().size());
         for (Replica replica : held) {
             replica.memory().log().share(events);
             replica.holds().latches().share(latches);

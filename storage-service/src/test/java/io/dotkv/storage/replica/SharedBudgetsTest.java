@@ -15,13 +15,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Two replicas stand for two partitions of one storage. Their logs have a retention of two events. */
 final class SharedBudgetsTest {
+    private static final int LATCHES = 40_000;
     private static final int BUDGET = 100;
 
     private final Peer busy = new Peer(1, 2, 2);
     private final Peer other = new Peer(2, 2, 2);
 
     private void divide() {
-        SharedBudgets.divide(List.of(busy.replica, other.replica), BUDGET);
+        SharedBudgets.divide(List.of(busy.replica, other.replica), BUDGET, LATCHES);
     }
 
     private void write(Peer peer, int events) {
@@ -80,10 +81,10 @@ final class SharedBudgetsTest {
         Latches latches = busy.replica.holds().latches();
         WatchStamps stamps = busy.replica.memory().stamps();
 
-        IntStream.range(0, SharedBudgets.LATCHES).forEach(key -> latches.take(Key.of("k" + key), 1, 0));
-        IntStream.rangeClosed(0, SharedBudgets.WATCH_STAMPS).forEach(key -> stamps.of(Key.of("k" + key), 0));
+        IntStream.range(0, LATCHES).forEach(key -> latches.take(Key.of("k" + key), 1, 0));
+        IntStream.rangeClosed(0, LATCHES).forEach(key -> stamps.of(Key.of("k" + key), 0));
 
         assertThatThrownBy(() -> latches.take(Key.of("more"), 1, 0)).hasMessageContaining("too many keys");
-        assertThat(stamps.size()).isEqualTo(SharedBudgets.WATCH_STAMPS);
+        assertThat(stamps.size()).isEqualTo(LATCHES);
     }
 }

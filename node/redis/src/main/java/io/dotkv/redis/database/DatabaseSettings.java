@@ -22,6 +22,7 @@ public record DatabaseSettings(
         int spillWrites) {
 
     private static final long LEAST_REPLY_BYTES = 32 << 20;
+    private static final long LEAST_LATCHED_BYTES = 16 << 20;
 
     public DatabaseSettings(
             Consistency level, long timeoutNanos, int maxValueBytes, ClientMemory memory, AgreedSettings agreed) {
@@ -39,6 +40,11 @@ public record DatabaseSettings(
     /** The most memory of the replies to one command or transaction. It leaves other clients a part of the room. */
     long maxReplyBytes() {
         return Math.max(LEAST_REPLY_BYTES, memory.replies().maxBytes() / 3 * 2);
+    }
+
+    /** The most memory of the keys that one program latches. */
+    long maxLatchedBytes() {
+        return Math.max(LEAST_LATCHED_BYTES, memory.replies().maxBytes() / 3);
     }
 
     /** The longest string or element that a command writes. */

@@ -101,7 +101,8 @@ final class LatchedRun {
                         path.scope().form() == Scope.Form.SCRIPT,
                         path.takesCommonLatch(deadlocks, beganNanos),
                         deadlocks.hasRecentDeadlock(beganNanos),
-                        path.scope().instantMillis()),
+                        path.scope().instantMillis(),
+                        databases.settings().maxLatchedBytes()),
                 new Facts());
         this.keyspace = new Keys(caller, this::runFirst);
         this.active = sender;

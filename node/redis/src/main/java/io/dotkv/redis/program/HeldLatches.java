@@ -52,7 +52,6 @@ final class HeldLatches {
     /** How long a user who may not write a key can hold its latch. It is well below the deadline of waiting writers. */
     private static final long READER_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private static final long MAX_BYTES = 16 << 20;
     private static final long KEY_OVERHEAD_BYTES = 96;
     private static final Reply.Failed GAVE_WAY =
             Reply.Failed.notApplied("The script has met a deadlock over keys that it does not name in KEYS.");
@@ -60,7 +59,7 @@ final class HeldLatches {
             "The script was ended part way by a deadlock with another script. Name all keys in KEYS.");
 
     private final RunFacts facts;
-    private final boolean expectsDeadlock;
+    private final RunTerms terms;
 
     /** One key of each group, by the name of the group. */
     private final LinkedHashMap<Bytes, Key> groups = new LinkedHashMap<>();
@@ -110,9 +109,9 @@ final class HeldLatches {
         LATE_PROBE
     }
 
-    HeldLatches(RunFacts facts, boolean expectsDeadlock) {
+    HeldLatches(RunFacts facts, RunTerms terms) {
         this.facts = facts;
-        this.expectsDeadlock = expectsDeadlock;
+        this.terms = terms;
     }
 
     /** Adds the groups of the program. The requests for their latches are then in {@link #untaken}. */
@@ -128,7 +127,7 @@ final class HeldLatches {
         requireHeld();
         commands.forEach(command -> add(command.key(), nowNanos));
         CommandException.unless(
-                heldBytes <= MAX_BYTES,
+                heldBytes <= terms.maxKeyBytes(),
                 "ERR the script or transaction uses too many keys, and was ended part way; give it fewer at once");
     }
 
@@ -291,7 +290,7 @@ final class HeldLatches {
     }
 
     private boolean isPatient() {
-        return !expectsDeadlock && untakenGroups > 0 && waitedTicks > 0 && whyReleased == null;
+        return !terms.expectsDeadlock() && untakenGroups > 0 && waitedTicks > 0 && whyReleased == null;
     }
 
     List<ProgramEffect> maintained(List<Reply> replies, long nowNanos) {

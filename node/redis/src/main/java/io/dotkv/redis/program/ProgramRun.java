@@ -114,7 +114,7 @@ public final class ProgramRun {
     public ProgramRun(RunTerms terms, RunFacts facts) {
         this.terms = terms;
         this.facts = facts;
-        this.latches = new HeldLatches(facts, terms.expectsDeadlock());
+        this.latches = new HeldLatches(facts, terms);
         this.uncommitted = new UncommittedChanges(terms.isAtomic());
         this.instantMillis = terms.instantMillis();
     }

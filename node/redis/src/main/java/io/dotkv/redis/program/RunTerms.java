@@ -9,6 +9,12 @@ package io.dotkv.redis.program;
  *     instead of rarely while it waits for the latches of the keys that it names
  * @param instantMillis the wall time at which all commands take place, if the program runs inside a transaction that
  *     has fixed this time; otherwise 0
+ * @param maxKeyBytes the most memory of the keys that the commands of the program latch
  */
 public record RunTerms(
-        boolean isAtomic, boolean isScript, boolean takesCommonLatch, boolean expectsDeadlock, long instantMillis) {}
+        boolean isAtomic,
+        boolean isScript,
+        boolean takesCommonLatch,
+        boolean expectsDeadlock,
+        long instantMillis,
+        long maxKeyBytes) {}

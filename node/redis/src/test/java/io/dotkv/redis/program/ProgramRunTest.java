@@ -254,8 +254,20 @@ class ProgramRunTest {
         assertThat(call("get foreign")).containsExactly("fail ERR");
     }
 
+    @Test
+    void aProgramEndsWhenItsKeysExceedTheirMemory() {
+        run = new ProgramRun(new RunTerms(false, true, false, false, 0, 200), new Facts());
+        latch("a");
+        for (String key : List.of("b", "c", "b")) {
+            assertThat(call("get " + key)).singleElement().asString().startsWith("stage get " + key);
+            read(Reply.NIL);
+        }
+
+        assertThat(call("get d")).containsExactly("fail ERR");
+    }
+
     private static ProgramRun runOf(boolean isScript, boolean takesCommonLatch) {
-        return new ProgramRun(new RunTerms(false, isScript, takesCommonLatch, false, 0), new Facts());
+        return new ProgramRun(new RunTerms(false, isScript, takesCommonLatch, false, 0, 1 << 20), new Facts());
     }
 
     private void popAndPush() {

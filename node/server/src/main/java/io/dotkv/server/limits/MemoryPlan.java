@@ -35,6 +35,7 @@ public record MemoryPlan(long limit, long heap, long blockCache, long memtables,
     private static final long BASE_HEAP = 152L << 20;
     private static final int CONNECTIONS_PER_NETWORK_MIB = 80;
     private static final long HEAP_PER_READER = 46L << 20;
+    private static final int LATCH_BYTES = 192;
     private static final int MIN_READERS = 4;
     private static final int MAX_READERS = 64;
 
@@ -169,6 +170,11 @@ public record MemoryPlan(long limit, long heap, long blockCache, long memtables,
     /** Of the heap: the writes of commands that can still be undone. Those of other homes get as much again. */
     public long uncommittedBytes() {
         return heap / 6;
+    }
+
+    /** How many latches fit into a sixteenth of the heap. */
+    public long latches() {
+        return heap / 16 / LATCH_BYTES;
     }
 
     /** Of the heap: the largest element of a collection, in whole MiB. A survivor space counts, as for values. */
