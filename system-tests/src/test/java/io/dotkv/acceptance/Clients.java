@@ -23,7 +23,7 @@ final class Clients implements AutoCloseable {
      * The pause of a client whose workload is only waiting for the progress of others. A workload whose operations take
      * turns on the same keys would otherwise get hardly any time of a small machine.
      */
-    private static final Duration YIELDING = Duration.ofMillis(Program.SOAK ? 500 : 30);
+    private static final Duration YIELDING = Duration.ofMillis(Program.SOAK ? 2_000 : 30);
 
     /** After the clients have yielded, each workload gets so many operations acknowledged at its full speed. */
     private static final int UNDER_FULL_LOAD = Program.SOAK ? 20 : 0;

@@ -43,7 +43,7 @@ final class DrillTest {
     @ParameterizedTest
     @MethodSource("sizes")
     void everyWorkloadKeepsItsPromisesThroughKillsPausesAndCuts(int size, @TempDir Path folder) throws Exception {
-        Consumer<RunningNode> start = withTlsAndRedis(folder.resolve("certs"));
+        Consumer<RunningNode> start = withTlsAndRedis(folder.resolve("certs"), size);
         if (OS.LINUX.isCurrentOs()) {
             try (CutNetwork network = new CutNetwork(folder, size, start)) {
                 drill(network.nodes(), network);
@@ -56,7 +56,9 @@ final class DrillTest {
         }
     }
 
-    private static Consumer<RunningNode> withTlsAndRedis(Path certs) {
+    private static Consumer<RunningNode> withTlsAndRedis(Path certs, int size) {
+        // Each restart compiles anew, and the optimizing compilers of five nodes leave two cores little time for calls.
+        boolean optimizes = size <= 3;
         TestCredentials authority = new TestCredentials(certs);
         // A request id belongs to its user, so a retry through another node must come with the same certificate.
         authority.node("clients");
@@ -65,7 +67,7 @@ final class DrillTest {
             node.secured(certs.resolve(node.name()), certs.resolve("clients"))
                     .withRedis()
                     .withDefaultDeadline()
-                    .withProcessors(node.name().equals("n2") ? 6 : 4)
+                    .withProcessors(node.name().equals("n2") ? 6 : 4, optimizes)
                     .with("--redis-redeliver", "--redis-cluster", "--metrics", "localhost:0")
                     .start();
         };

@@ -163,9 +163,12 @@ final class RunningNode implements AutoCloseable {
     /**
      * From now on it works as on a machine with so many processors, with a shard for every two. The property {@code
      * dotkv.cores} takes precedence.
+     *
+     * @param optimizes false if it does without Java's optimizing compiler also in the soak
      */
-    RunningNode withProcessors(int count) {
-        String options = "-XX:ActiveProcessorCount=" + count + " $DOTKV_JAVA_OPTS";
+    RunningNode withProcessors(int count, boolean optimizes) {
+        String options = "-XX:ActiveProcessorCount=" + count + (optimizes ? "" : " -XX:TieredStopAtLevel=1")
+                + " $DOTKV_JAVA_OPTS";
         claimedProcessors = List.of("bash", "-c", "DOTKV_JAVA_OPTS=\"" + options + "\" exec \"$@\"", "bash");
         return this;
     }
