@@ -15,18 +15,24 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ArchiveJarsTest {
     @Test
-    void aCopyIsUncompressedAndHasOneLibraryOfRocksDb(@TempDir Path folder) throws IOException {
+    void aCopyIsUncompressedAndHasOneBuildOfEachNativeLibrary(@TempDir Path folder) throws IOException {
         Path jar = folder.resolve("all.jar");
         try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(jar))) {
-            for (String name : List.of("A.class", "librocksdbjni-linux64.so", "librocksdbjni-linux64-musl.so")) {
+            for (String name : List.of(
+                    "A.class",
+                    "librocksdbjni-linux64.so",
+                    "librocksdbjni-linux64-musl.so",
+                    "libluajit64.so",
+                    "luajit64.dll")) {
                 out.putNextEntry(new ZipEntry(name));
                 out.write(name.repeat(9).getBytes(UTF_8));
             }
         }
         Path copy = folder.resolve("copy.jar");
-        ArchiveJars.copy(jar, copy, "librocksdbjni-linux64.so");
+        ArchiveJars.copy(jar, copy, List.of("librocksdbjni-linux64.so", "libluajit64.so"));
         try (ZipFile copied = new ZipFile(copy.toFile())) {
-            assertThat(copied.stream().map(ZipEntry::getName)).containsExactly("A.class", "librocksdbjni-linux64.so");
+            assertThat(copied.stream().map(ZipEntry::getName))
+                    .containsExactly("A.class", "librocksdbjni-linux64.so", "libluajit64.so");
             assertThat(copied.stream().map(ZipEntry::getMethod)).containsOnly(ZipEntry.STORED);
             assertThat(copied.getInputStream(copied.getEntry("A.class"))).hasContent("A.class".repeat(9));
         }
