@@ -106,7 +106,8 @@ final class LargeRequestsTest {
                 runAll(way, nodes.get(way == Way.THROUGH_ANOTHER_NODE ? 1 : 0), cluster);
             }
             assertThat(failures.entrySet())
-                    .as(() -> cluster.nodes().stream().map(RunningNode::logTail).collect(Collectors.joining()))
+                    .as(() -> failures
+                            + cluster.nodes().stream().map(RunningNode::logTail).collect(Collectors.joining()))
                     .isEmpty();
             cluster.nodes().forEach(RunningNode::resume);
             for (RunningNode node : cluster.nodes()) {
