@@ -7,7 +7,6 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
-import java.util.List;
 import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -15,28 +14,26 @@ import java.util.zip.ZipOutputStream;
 
 /**
  * Copies jars for {@code make dist}: without their compression, since gzip does better over many classes than over
- * each, and without the builds of a native library for other platforms.
+ * each, and without the entries that the archive does not need.
  */
 public final class ArchiveJars {
-    private static final Pattern BUILD = Pattern.compile("(lib)?(rocksdbjni|luajit)[^/]*\\.(so|dll|dylib|jnilib)");
-
     private ArchiveJars() {}
 
-    /** Takes the folder of the jars, the folder for the copies, and the names of the builds that stay. */
+    /** Takes the folder of the jars, the folder for the copies, and a pattern of the entries to leave out. */
     public static void main(String[] arguments) throws IOException {
-        List<String> kept = List.of(arguments).subList(2, arguments.length);
+        Pattern unused = Pattern.compile(arguments[2]);
         try (DirectoryStream<Path> jars = Files.newDirectoryStream(Path.of(arguments[0]), "*.jar")) {
             for (Path jar : jars) {
-                copy(jar, Path.of(arguments[1]).resolve(jar.getFileName()), kept);
+                copy(jar, Path.of(arguments[1]).resolve(jar.getFileName()), unused);
             }
         }
     }
 
-    static void copy(Path jar, Path copy, List<String> kept) throws IOException {
+    static void copy(Path jar, Path copy, Pattern unused) throws IOException {
         try (ZipFile in = new ZipFile(jar.toFile());
                 ZipOutputStream out = new ZipOutputStream(new BufferedOutputStream(Files.newOutputStream(copy)))) {
             for (ZipEntry entry : Collections.list(in.entries())) {
-                if (BUILD.matcher(entry.getName()).matches() && !kept.contains(entry.getName())) {
+                if (unused.matcher(entry.getName()).matches()) {
                     continue;
                 }
                 ZipEntry stored = new ZipEntry(entry);

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ArchiveJarsTest {
     @Test
-    void aCopyIsUncompressedAndHasOneBuildOfEachNativeLibrary(@TempDir Path folder) throws IOException {
+    void aCopyIsUncompressedAndLacksTheUnusedEntries(@TempDir Path folder) throws IOException {
         Path jar = folder.resolve("all.jar");
         try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(jar))) {
             for (String name : List.of(
@@ -29,7 +30,7 @@ class ArchiveJarsTest {
             }
         }
         Path copy = folder.resolve("copy.jar");
-        ArchiveJars.copy(jar, copy, List.of("librocksdbjni-linux64.so", "libluajit64.so"));
+        ArchiveJars.copy(jar, copy, Pattern.compile(".*-musl\\.so|luajit.*"));
         try (ZipFile copied = new ZipFile(copy.toFile())) {
             assertThat(copied.stream().map(ZipEntry::getName))
                     .containsExactly("A.class", "librocksdbjni-linux64.so", "libluajit64.so");
