@@ -21,6 +21,7 @@ import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusException;
 import io.grpc.stub.ClientCalls;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -55,6 +56,7 @@ final class LargeRequestsTest {
     private static final String RPCS = "large-rpcs.txt";
     private static final String SELECTED = System.getProperty("dotkv.large", Soak.IS_ON ? ".*" : "");
     private static final String WAYS = System.getProperty("dotkv.ways", ".*");
+    private static final byte[] JSON = ("{\"value\": \"" + LargeForm.BIG + "\"}").getBytes(StandardCharsets.UTF_8);
 
     private static final Map<String, MethodDescriptor<?, ?>> METHODS = Stream.of(
                     ReplicationServiceGrpc.getServiceDescriptor(),
@@ -91,7 +93,8 @@ final class LargeRequestsTest {
                 3,
                 node -> node.withRedis().withDefaultDeadline().start(),
                 "--memory-mib=512",
-                "--default-deadline-ms=60000",
+                "--default-deadline-ms=120000",
+                "--max-deadline-ms=120000",
                 "--metrics=127.0.0.1:0")) {
             fill(cluster.node(1));
             assertFormsAreComplete(cluster.node(1));
@@ -306,9 +309,11 @@ final class LargeRequestsTest {
         HttpRequest.Builder request = HttpRequest.newBuilder(
                         URI.create("http://" + node.endpoint() + "/v1/keys/" + own))
                 .timeout(Duration.ofMinutes(5));
+        // The other publishers copy the body, which keeps a slow client silent for longer than a node allows.
+        HttpRequest.BodyPublisher body = HttpRequest.BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(JSON));
         HttpRequest put = request.copy()
                 .header("Content-Type", "application/json")
-                .PUT(HttpRequest.BodyPublishers.ofString("{\"value\": \"" + LargeForm.BIG + "\"}"))
+                .PUT(HttpRequest.BodyPublishers.fromPublisher(body, JSON.length))
                 .build();
         for (HttpRequest each : List.of(put, request.build())) {
             HttpResponse<String> answer = http.send(each, HttpResponse.BodyHandlers.ofString());
