@@ -8,7 +8,10 @@ import static io.dotkv.fuzz.FuzzSteps.rest;
 
 import com.google.common.hash.Hashing;
 import com.google.common.io.ByteSource;
+import com.google.protobuf.Message;
+import com.google.protobuf.Timestamp;
 import com.google.protobuf.util.JsonFormat;
+import com.google.protobuf.util.Timestamps;
 import io.dotkv.client.admin.backup.BackupListener;
 import io.dotkv.client.admin.backup.BackupStore;
 import io.dotkv.kernel.Bytes;
@@ -79,12 +82,9 @@ final class BackupInputs {
         String hash = partition.hash(Hashing.sha256()).toString();
         Map<String, ByteSource> files = new TreeMap<>();
         for (int index = 0; index < manifests.size(); index++) {
-            // An invalid time cannot be printed as JSON.
-            BackupManifest.Builder manifest =
-                    manifests.get(index).clearStarted().clearFinished();
-            manifest.getPartitionsBuilderList()
-                    .forEach(each -> each.setSha256(hash).getSnapshotBuilder().clearTime());
-            String json = JsonFormat.printer().print(manifest);
+            BackupManifest.Builder manifest = manifests.get(index);
+            manifest.getPartitionsBuilderList().forEach(each -> each.setSha256(hash));
+            String json = JsonFormat.printer().print((Message) withValidTimes(manifest.build()));
             String name = "backup-00000" + (index + 1) + "/manifest";
             files.put(name + ".json", ByteSource.wrap(Bytes.utf8(json).array()));
             files.put(
@@ -97,6 +97,21 @@ final class BackupInputs {
         BackupStore store = (BackupStore)
                 object("client.admin.backup.BackupStore", Path.of("backups"), files.keySet().stream(), find);
         store.chain(0).verify(RestorableRows::refusalOf, BackupListener.NONE);
+    }
+
+    /** An invalid time cannot be printed as JSON. */
+    private static Object withValidTimes(Object value) {
+        return switch (value) {
+            case Timestamp time -> Timestamps.isValid(time) ? time : Timestamps.EPOCH;
+            case List<?> items ->
+                items.stream().map(BackupInputs::withValidTimes).toList();
+            case Message message -> {
+                Message.Builder copy = message.toBuilder();
+                message.getAllFields().forEach((field, each) -> copy.setField(field, withValidTimes(each)));
+                yield copy.build();
+            }
+            default -> value;
+        };
     }
 
     /** The first header gets its checksum. */
