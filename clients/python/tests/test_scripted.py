@@ -40,7 +40,7 @@ class Script:
         self.requests.append(request)
         return await self.receive(0)
 
-    async def follow(self, *_: object) -> tuple["Script", Any]:
+    async def follow(self, *_: object) -> tuple[Script, Any]:
         return self, await self.receive(0)
 
     async def receive(self, _: float) -> Any:

@@ -51,7 +51,7 @@ class Cpu:
     total: float
     jit: float
 
-    def __sub__(self, earlier: "Cpu") -> "Cpu":
+    def __sub__(self, earlier: Cpu) -> Cpu:
         return Cpu(self.total - earlier.total, max(0.0, self.jit - earlier.jit))
 
 

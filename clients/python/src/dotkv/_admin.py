@@ -23,7 +23,7 @@ class Health(enum.Enum):
     """It was stopped in order, and is expected to return."""
 
     @classmethod
-    def _missing_(cls, value: object) -> "Health":
+    def _missing_(cls, value: object) -> Health:
         return cls.UNRECOGNIZED
 
 

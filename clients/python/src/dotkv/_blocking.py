@@ -1,12 +1,12 @@
 """The blocking client. Each class has the methods of its counterpart for asyncio, which has the logic."""
 
 from collections.abc import Callable, Iterator
-from typing import Generic, ParamSpec, Self, TypeVar, Unpack
+from typing import Self, Unpack
 
 from dotkv._admin import AsyncAdmin
 from dotkv._blocking_collections import Collections
 from dotkv._client import Views
-from dotkv._codecs import DEFAULT, Codec, K, V
+from dotkv._codecs import DEFAULT, Codec
 from dotkv._collections import AsyncCollections
 from dotkv._feeds import AsyncFeeds, AsyncWatch, KeyChange
 from dotkv._keys import AsyncKeys
@@ -17,16 +17,12 @@ from dotkv._strict import AsyncStrict
 from dotkv._times import Seconds
 from dotkv._types import AsyncTypes
 
-P = ParamSpec("P")
-A = TypeVar("A")
-B = TypeVar("B")
 
-
-def _returning(face: Callable[[A], B], method: Callable[P, A]) -> Callable[P, B]:
+def _returning[A, B, **P](face: Callable[[A], B], method: Callable[P, A]) -> Callable[P, B]:
     return lambda *args, **kwargs: face(method(*args, **kwargs))
 
 
-class Keys(Generic[K, V]):
+class Keys[K = str, V = str]:
     """`AsyncKeys`, blocking."""
 
     def __init__(self, keys: AsyncKeys[K, V]) -> None:
@@ -43,7 +39,7 @@ class Keys(Generic[K, V]):
         self.count = blocking(keys.count)
         self.forget = blocking(keys.forget)
 
-    def session(self, max_keys: int = 10_000) -> "Keys[K, V]":
+    def session(self, max_keys: int = 10_000) -> Keys[K, V]:
         """See `AsyncKeys.session`."""
         return Keys(self._keys.session(max_keys))
 
@@ -53,7 +49,7 @@ class Keys(Generic[K, V]):
         return run(self._keys.update(key, functions.awaitable(function), **options), functions)
 
 
-class Types(Generic[K, V]):
+class Types[K = str, V = str]:
     """`AsyncTypes`, blocking."""
 
     def __init__(self, types: AsyncTypes[K, V]) -> None:
@@ -68,7 +64,7 @@ class Types(Generic[K, V]):
         self.combine = blocking(types.combine)
 
 
-class Strict(Generic[V]):
+class Strict[V = str]:
     """`AsyncStrict`, blocking."""
 
     def __init__(self, strict: AsyncStrict[V]) -> None:
@@ -118,7 +114,7 @@ class Lock:
     def __exit__(self, kind: type[BaseException] | None, *_: object) -> None:
         run(self._lock.__aexit__(kind))
 
-    def _take(self, acquire: Callable[[], A]) -> A:
+    def _take[A](self, acquire: Callable[[], A]) -> A:
         """An interrupt can come just when the lock is acquired, and its lease must not be kept for ever then."""
         was_held = self.is_held
         try:
@@ -137,7 +133,7 @@ class Locks:
         self.holders = blocking(locks.holders)
 
 
-class Watch(Generic[K, V]):
+class Watch[K = str, V = str]:
     """`AsyncWatch`, blocking, for `with` and `for`. Any thread may close it."""
 
     def __init__(self, watch: AsyncWatch[K, V]) -> None:
@@ -156,7 +152,7 @@ class Watch(Generic[K, V]):
         self.close()
 
 
-class Feeds(Generic[K, V]):
+class Feeds[K = str, V = str]:
     """`AsyncFeeds`, blocking."""
 
     def __init__(self, feeds: AsyncFeeds[K, V]) -> None:
@@ -183,22 +179,22 @@ class DotKv(Views):
     Ctrl-C cancels the call of the main thread. A write may still be applied then.
     """
 
-    def keys(self, values: Codec[V] = DEFAULT, keys: Codec[K] = DEFAULT) -> Keys[K, V]:
+    def keys[V, K](self, values: Codec[V] = DEFAULT, keys: Codec[K] = DEFAULT) -> Keys[K, V]:
         return Keys(AsyncKeys(self._caller, keys, values))
 
-    def types(self, values: Codec[V] = DEFAULT, keys: Codec[K] = DEFAULT) -> Types[K, V]:
+    def types[V, K](self, values: Codec[V] = DEFAULT, keys: Codec[K] = DEFAULT) -> Types[K, V]:
         return Types(AsyncTypes(self._caller, keys, values))
 
-    def collections(self, values: Codec[V] = DEFAULT, keys: Codec[K] = DEFAULT) -> Collections[K, V]:
+    def collections[V, K](self, values: Codec[V] = DEFAULT, keys: Codec[K] = DEFAULT) -> Collections[K, V]:
         return Collections(AsyncCollections(self._caller, keys, values))
 
-    def strict(self, values: Codec[V] = DEFAULT) -> Strict[V]:
+    def strict[V](self, values: Codec[V] = DEFAULT) -> Strict[V]:
         return Strict(AsyncStrict(self._caller, values))
 
     def locks(self) -> Locks:
         return Locks(AsyncLocks(self._caller))
 
-    def feeds(self, values: Codec[V] = DEFAULT, keys: Codec[K] = DEFAULT) -> Feeds[K, V]:
+    def feeds[V, K](self, values: Codec[V] = DEFAULT, keys: Codec[K] = DEFAULT) -> Feeds[K, V]:
         return Feeds(AsyncFeeds(self._caller, keys, values))
 
     def admin(self) -> Admin:

@@ -1,14 +1,13 @@
 """The collections of the blocking client."""
 
 from collections.abc import Iterator
-from typing import Generic
 
-from dotkv._codecs import DEFAULT, Codec, F, K, V
+from dotkv._codecs import DEFAULT, Codec
 from dotkv._collections import AsyncCollections, AsyncStoredHash, AsyncStoredList, AsyncStoredSet, AsyncStoredSortedSet
 from dotkv._loop import blocking, iterating
 
 
-class StoredSet(Generic[V]):
+class StoredSet[V = str]:
     """`AsyncStoredSet`, blocking, also for `for` and `in`."""
 
     def __init__(self, stored: AsyncStoredSet[V]) -> None:
@@ -25,7 +24,7 @@ class StoredSet(Generic[V]):
         return self.contains(member)
 
 
-class StoredHash(Generic[F, V]):
+class StoredHash[F = str, V = str]:
     """`AsyncStoredHash`, blocking."""
 
     def __init__(self, stored: AsyncStoredHash[F, V]) -> None:
@@ -39,7 +38,7 @@ class StoredHash(Generic[F, V]):
         self.scan = iterating(stored.scan)
 
 
-class StoredSortedSet(Generic[V]):
+class StoredSortedSet[V = str]:
     """`AsyncStoredSortedSet`, blocking."""
 
     def __init__(self, stored: AsyncStoredSortedSet[V]) -> None:
@@ -54,7 +53,7 @@ class StoredSortedSet(Generic[V]):
         self.scan = iterating(stored.scan)
 
 
-class StoredList(Generic[V]):
+class StoredList[V = str]:
     """`AsyncStoredList`, blocking, also for `for`."""
 
     def __init__(self, stored: AsyncStoredList[V]) -> None:
@@ -67,7 +66,7 @@ class StoredList(Generic[V]):
         return self.scan()
 
 
-class Collections(Generic[K, V]):
+class Collections[K = str, V = str]:
     """`AsyncCollections`, blocking."""
 
     def __init__(self, collections: AsyncCollections[K, V]) -> None:
@@ -80,7 +79,7 @@ class Collections(Generic[K, V]):
     def set(self, key: K) -> StoredSet[V]:
         return StoredSet(self._collections.set(key))
 
-    def hash(self, key: K, fields: Codec[F] = DEFAULT) -> StoredHash[F, V]:
+    def hash[F](self, key: K, fields: Codec[F] = DEFAULT) -> StoredHash[F, V]:
         return StoredHash(self._collections.hash(key, fields))
 
     def sorted_set(self, key: K) -> StoredSortedSet[V]:

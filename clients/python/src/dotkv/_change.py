@@ -1,8 +1,6 @@
 """Describes changes of data types."""
 
-from typing import Generic
-
-from dotkv._codecs import Codec, V
+from dotkv._codecs import Codec
 from dotkv._proto import replication as pb
 
 
@@ -19,7 +17,7 @@ class CounterChange:
         self._message.reset = True
 
 
-class SetChange(Generic[V]):
+class SetChange[V = str]:
     def __init__(self, message: pb.SetChange, codec: Codec[V]) -> None:
         self._message = message
         self._codec = codec
@@ -48,7 +46,7 @@ class FlagChange:
         self._message.CopyFrom(pb.FlagChange(reset=True))
 
 
-class RegisterChange(Generic[V]):
+class RegisterChange[V = str]:
     def __init__(self, message: pb.RegisterChange, codec: Codec[V]) -> None:
         self._message = message
         self._codec = codec
@@ -71,7 +69,7 @@ class MapChange:
         self._message.clear = True
 
 
-class Change(Generic[V]):
+class Change[V = str]:
     """The changes of a key or of a field, such as `change.field("visits").counter.add(1)`.
 
     A replica applies all of them or none: first clears, then removals, then additions and changes of fields.
@@ -90,12 +88,12 @@ class Change(Generic[V]):
         """Only of a field. That of a key is its plain value."""
         self.map = MapChange(message.map)
 
-    def field(self, name: str) -> "Change[V]":
+    def field(self, name: str) -> Change[V]:
         """The changes of a field of the map."""
         return Change(self._message.map.fields[name], self._codec)
 
 
-def request_of(change: Change[V]) -> pb.UpdateRequest:
+def request_of[V](change: Change[V]) -> pb.UpdateRequest:
     if change._message.HasField("register"):
         raise ValueError("only a field has a register; write the plain value of a key with keys().put")
     return pb.UpdateRequest(**{field.name: value for field, value in change._message.ListFields()})

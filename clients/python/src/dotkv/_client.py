@@ -6,7 +6,7 @@ from dataclasses import replace
 from typing import Self
 
 from dotkv._admin import AsyncAdmin
-from dotkv._codecs import DEFAULT, Codec, K, V
+from dotkv._codecs import DEFAULT, Codec
 from dotkv._collections import AsyncCollections
 from dotkv._feeds import AsyncFeeds
 from dotkv._keys import AsyncKeys
@@ -72,22 +72,22 @@ class AsyncDotKv(Views):
     retry. A call that fails nevertheless raises a `DotKvError`. A write that is cancelled may still be applied.
     """
 
-    def keys(self, values: Codec[V] = DEFAULT, keys: Codec[K] = DEFAULT) -> AsyncKeys[K, V]:
+    def keys[V, K](self, values: Codec[V] = DEFAULT, keys: Codec[K] = DEFAULT) -> AsyncKeys[K, V]:
         return AsyncKeys(self._caller, keys, values)
 
-    def types(self, values: Codec[V] = DEFAULT, keys: Codec[K] = DEFAULT) -> AsyncTypes[K, V]:
+    def types[V, K](self, values: Codec[V] = DEFAULT, keys: Codec[K] = DEFAULT) -> AsyncTypes[K, V]:
         return AsyncTypes(self._caller, keys, values)
 
-    def collections(self, values: Codec[V] = DEFAULT, keys: Codec[K] = DEFAULT) -> AsyncCollections[K, V]:
+    def collections[V, K](self, values: Codec[V] = DEFAULT, keys: Codec[K] = DEFAULT) -> AsyncCollections[K, V]:
         return AsyncCollections(self._caller, keys, values)
 
-    def strict(self, values: Codec[V] = DEFAULT) -> AsyncStrict[V]:
+    def strict[V](self, values: Codec[V] = DEFAULT) -> AsyncStrict[V]:
         return AsyncStrict(self._caller, values)
 
     def locks(self) -> AsyncLocks:
         return AsyncLocks(self._caller)
 
-    def feeds(self, values: Codec[V] = DEFAULT, keys: Codec[K] = DEFAULT) -> AsyncFeeds[K, V]:
+    def feeds[V, K](self, values: Codec[V] = DEFAULT, keys: Codec[K] = DEFAULT) -> AsyncFeeds[K, V]:
         return AsyncFeeds(self._caller, keys, values)
 
     def admin(self) -> AsyncAdmin:

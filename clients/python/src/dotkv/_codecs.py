@@ -3,23 +3,11 @@
 import json
 from collections.abc import Callable
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Generic, TypeVar
-
-T = TypeVar("T")
-if TYPE_CHECKING:
-    import typing_extensions
-
-    F = typing_extensions.TypeVar("F", default=str)
-    K = typing_extensions.TypeVar("K", default=str)
-    V = typing_extensions.TypeVar("V", default=str)
-else:
-    F = TypeVar("F")
-    K = TypeVar("K")
-    V = TypeVar("V")
+from typing import Any
 
 
 @dataclass(frozen=True)
-class Codec(Generic[T]):
+class Codec[T]:
     """Two functions. They run on the event loop of the client, and what they raise reaches the caller."""
 
     encode: Callable[[T], bytes]

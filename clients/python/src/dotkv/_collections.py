@@ -4,9 +4,8 @@ import enum
 from collections.abc import AsyncIterator, Mapping
 from dataclasses import dataclass
 from datetime import datetime
-from typing import Generic
 
-from dotkv._codecs import DEFAULT, Codec, F, K, V
+from dotkv._codecs import DEFAULT, Codec
 from dotkv._elements import Elements
 from dotkv._options import id_fields
 from dotkv._proto import collection as pb
@@ -32,7 +31,7 @@ class CollectionInfo:
     expires_at: datetime | None
 
 
-class _Handle(Generic[V]):
+class _Handle[V = str]:
     def __init__(self, elements: Elements, values: Codec[V]) -> None:
         self._elements = elements
         self._values = values
@@ -42,7 +41,7 @@ class _Handle(Generic[V]):
         return (await self._elements.describe()).size
 
 
-class AsyncStoredSet(_Handle[V]):
+class AsyncStoredSet[V = str](_Handle[V]):
     """Distinct members. An addition wins over a concurrent removal."""
 
     async def add(self, *members: V, request_id: str = "", retry: bool = False) -> int:
@@ -62,7 +61,7 @@ class AsyncStoredSet(_Handle[V]):
         return self._elements.scan(lambda element: self._values.decode(element.raw_member), limit, page_size=page_size)
 
 
-class AsyncStoredHash(_Handle[V], Generic[F, V]):
+class AsyncStoredHash[F = str, V = str](_Handle[V]):
     """Fields with a value each. Of concurrent puts the newest wins, and concurrent increments add up."""
 
     def __init__(self, elements: Elements, fields: Codec[F], values: Codec[V]) -> None:
@@ -110,7 +109,7 @@ class AsyncStoredHash(_Handle[V], Generic[F, V]):
         return self._fields.decode(element.raw_member), self._values.decode(element.raw_value)
 
 
-class AsyncStoredSortedSet(_Handle[V]):
+class AsyncStoredSortedSet[V = str](_Handle[V]):
     """Distinct members, ordered by their scores and then by their bytes."""
 
     async def add(self, member: V, score: float, *, request_id: str = "", retry: bool = False) -> bool:
@@ -174,7 +173,7 @@ class AsyncStoredSortedSet(_Handle[V]):
         return self._values.decode(element.raw_member), element.score
 
 
-class AsyncStoredList(_Handle[V]):
+class AsyncStoredList[V = str](_Handle[V]):
     """Values that are pushed and popped at both ends. During a fault, both sides can pop the same value."""
 
     async def push(self, *values: V, front: bool = False, request_id: str = "", retry: bool = False) -> int:
@@ -196,7 +195,7 @@ class AsyncStoredList(_Handle[V]):
         return self._values.decode(element.raw_value)
 
 
-class AsyncCollections(Generic[K, V]):
+class AsyncCollections[K = str, V = str]:
     """Handles for the collections under keys. Members and values have the codec of values.
 
     A collection exists while it has elements. Each call is atomic, and takes 1 to 1,000 elements. A scan reads a page
@@ -211,7 +210,7 @@ class AsyncCollections(Generic[K, V]):
     def set(self, key: K) -> AsyncStoredSet[V]:
         return AsyncStoredSet(self._of(key, "SET"), self._values)
 
-    def hash(self, key: K, fields: Codec[F] = DEFAULT) -> AsyncStoredHash[F, V]:
+    def hash[F](self, key: K, fields: Codec[F] = DEFAULT) -> AsyncStoredHash[F, V]:
         """The names of its fields are text, unless they have a codec."""
         return AsyncStoredHash(self._of(key, "HASH"), fields, self._values)
 

@@ -3,17 +3,16 @@
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
-from typing import Generic
 
 from google.protobuf.message import Message
 
-from dotkv._codecs import Codec, V
+from dotkv._codecs import Codec
 from dotkv._proto import replication as pb
 from dotkv._times import of_timestamp
 
 
 @dataclass(frozen=True)
-class Content(Generic[V]):
+class Content[V = str]:
     """The contents of a key or of a field of a map. Each type that was not written has its initial state."""
 
     values: tuple[V, ...]
@@ -25,10 +24,10 @@ class Content(Generic[V]):
     flag: bool
     disable_wins_flag: bool
     last_write: V | None
-    map: Mapping[str, "Content[V]"]
+    map: Mapping[str, Content[V]]
     expiries: tuple[datetime, ...]
     """When parts of the above expire, ascending. The fields of the map have their own."""
-    raw_map: Mapping[bytes, "Content[V]"] = field(default_factory=dict)
+    raw_map: Mapping[bytes, Content[V]] = field(default_factory=dict)
     """The fields of the map whose names are not UTF-8."""
     sorted_set: tuple[tuple[V, float], ...] = ()
     """The elements with their scores, ascending."""
@@ -44,7 +43,7 @@ class Content(Generic[V]):
 _ON, _OFF = 1, 2
 
 
-def content_of(message: pb.Content, codec: Codec[V]) -> Content[V]:
+def content_of[V](message: pb.Content, codec: Codec[V]) -> Content[V]:
     return Content(
         values=tuple(codec.decode(bytes_of(value, "value")) for value in message.register.values),
         counter=message.counter.value,
@@ -73,7 +72,7 @@ def type_name(number: int) -> str:
     return types.values_by_number[number].name if types and number in types.values_by_number else "UNKNOWN"
 
 
-def elements_of(message: pb.SetValue, codec: Codec[V]) -> tuple[V, ...]:
+def elements_of[V](message: pb.SetValue, codec: Codec[V]) -> tuple[V, ...]:
     return tuple(map(codec.decode, sorted([*map(str.encode, message.elements), *message.raw_elements])))
 
 

@@ -2,15 +2,13 @@
 
 from collections.abc import AsyncIterator, Callable, Iterable
 from dataclasses import dataclass, replace
-from typing import Any, TypeVar
+from typing import Any
 
 from dotkv._options import read_level, write_level
 from dotkv._pages import by_token
 from dotkv._proto import collection as pb
 from dotkv._transport.caller import Caller
 from dotkv._transport.rpc import COLLECTIONS, MAX_ANSWER_BYTES, Rpc
-
-E = TypeVar("E")
 
 _ADD = Rpc(COLLECTIONS, "Add", pb.AddResponse, is_write=True)
 _REMOVE = Rpc(COLLECTIONS, "Remove", pb.RemoveResponse, is_write=True)
@@ -71,7 +69,7 @@ class Elements:
     async def describe(self) -> pb.DescribeResponse:
         return await self.caller.call(_DESCRIBE, pb.DescribeRequest(kind=self.kind, **self._read()), self.key)
 
-    def scan(self, decode: Callable[[pb.Element], E], limit: int | None, **fields: Any) -> AsyncIterator[E]:
+    def scan[E](self, decode: Callable[[pb.Element], E], limit: int | None, **fields: Any) -> AsyncIterator[E]:
         if limit is not None and limit < 1:
             raise ValueError(f"limit must be at least 1, not {limit}")
         request = pb.ScanRequest(kind=self.kind, form="RAW", limit=limit, **fields, **self._read())

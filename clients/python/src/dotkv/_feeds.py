@@ -6,9 +6,9 @@ from collections import deque
 from collections.abc import AsyncIterator
 from dataclasses import dataclass
 from datetime import datetime
-from typing import Any, Generic, Self, TypedDict, Unpack
+from typing import Any, Self, TypedDict, Unpack
 
-from dotkv._codecs import Codec, K, V
+from dotkv._codecs import Codec
 from dotkv._content import Content, bytes_of, content_of, type_name
 from dotkv._errors import NotAppliedError
 from dotkv._pages import Pages
@@ -46,11 +46,11 @@ class ChangeKind(enum.Enum):
     """Only among events: a write has replaced a large collection by another."""
 
     @classmethod
-    def _missing_(cls, value: object) -> "ChangeKind":
+    def _missing_(cls, value: object) -> ChangeKind:
         return cls.UNRECOGNIZED
 
 
-class WatchOptions(TypedDict, Generic[K], total=False):
+class WatchOptions[K = str](TypedDict, total=False):
     """The keyword arguments of a watch. Without `from_beginning`, `token`, `group` or `since` it begins now."""
 
     key: K | None
@@ -82,7 +82,7 @@ class ChangedElement:
 
 
 @dataclass(frozen=True)
-class KeyChange(Generic[K, V]):
+class KeyChange[K = str, V = str]:
     """A change of one key, or of one group of strict keys."""
 
     kind: ChangeKind
@@ -99,7 +99,7 @@ class KeyChange(Generic[K, V]):
 
 
 @dataclass(frozen=True)
-class ChangeBatch(Generic[K, V]):
+class ChangeBatch[K = str, V = str]:
     """Changes, or a heartbeat."""
 
     changes: tuple[KeyChange[K, V], ...]
@@ -111,7 +111,7 @@ class ChangeBatch(Generic[K, V]):
     partitions_stalled: int
 
 
-class AsyncWatch(Generic[K, V]):
+class AsyncWatch[K = str, V = str]:
     """Delivers each change at least once, and resumes by itself. Iterate over it or over `batches()`, in one task.
 
     A watch that begins now has all changes after `async with` was entered.
@@ -189,7 +189,7 @@ def _element(element: pb.ChangedElement) -> ChangedElement:
     return ChangedElement(type_name(element.type), element.id, name)
 
 
-class AsyncFeeds(Generic[K, V]):
+class AsyncFeeds[K = str, V = str]:
     """The changes of the whole cluster."""
 
     def __init__(self, caller: Caller, keys: Codec[K], values: Codec[V]) -> None:

@@ -3,16 +3,15 @@
 from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import datetime
-from typing import Generic
 
-from dotkv._codecs import Codec, K, V
+from dotkv._codecs import Codec
 from dotkv._content import bytes_of
 from dotkv._proto import replication as pb
 from dotkv._times import of_timestamp
 
 
 @dataclass(frozen=True)
-class StoredValue(Generic[V]):
+class StoredValue[V = str]:
     """One current value of a key."""
 
     value: V
@@ -22,7 +21,7 @@ class StoredValue(Generic[V]):
 
 
 @dataclass(frozen=True)
-class GetResult(Generic[V]):
+class GetResult[V = str]:
     """The plain values of a key. Several are siblings: they were written concurrently."""
 
     stored: tuple[StoredValue[V], ...]
@@ -51,7 +50,7 @@ class GetResult(Generic[V]):
 
 
 @dataclass(frozen=True)
-class KeyEntry(GetResult[V], Generic[K, V]):
+class KeyEntry[K = str, V = str](GetResult[V]):
     """One key of a scan. It has no values if the key has only data types."""
 
     key: K
@@ -83,7 +82,7 @@ class PutResult:
     """If so, nothing was written, and the other fields are empty."""
 
 
-def stored_of(values: Iterable[pb.Value], codec: Codec[V]) -> tuple[StoredValue[V], ...]:
+def stored_of[V](values: Iterable[pb.Value], codec: Codec[V]) -> tuple[StoredValue[V], ...]:
     return tuple(
         StoredValue(
             codec.decode(bytes_of(value, "value")),

@@ -5,9 +5,9 @@ import enum
 import inspect
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping
 from datetime import datetime
-from typing import Generic, Self, TypedDict, Unpack
+from typing import Self, TypedDict, Unpack
 
-from dotkv._codecs import BYTES, Codec, K, V
+from dotkv._codecs import BYTES, Codec
 from dotkv._content import bytes_of
 from dotkv._errors import RefusedError
 from dotkv._key_results import DeleteResult, GetResult, KeyEntry, PutResult, acknowledgement, stored_of
@@ -36,7 +36,7 @@ class If(enum.Flag):
     """The context covers all values."""
 
 
-class ScanOptions(TypedDict, Generic[K], total=False):
+class ScanOptions[K = str](TypedDict, total=False):
     """The keyword arguments of a scan."""
 
     start: K | None
@@ -47,7 +47,7 @@ class ScanOptions(TypedDict, Generic[K], total=False):
     page_size: int
 
 
-class AsyncKeys(Generic[K, V]):
+class AsyncKeys[K = str, V = str]:
     """Keys whose concurrent values stay as siblings."""
 
     def __init__(self, caller: Caller, keys: Codec[K], values: Codec[V]) -> None:

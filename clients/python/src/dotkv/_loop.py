@@ -10,12 +10,9 @@ import selectors
 import threading
 from collections.abc import AsyncIterator, Awaitable, Callable, Coroutine, Iterator
 from concurrent.futures import Future, ThreadPoolExecutor
-from typing import Any, ParamSpec, TypeVar, cast
+from typing import Any, cast
 
 from dotkv._pages import Pages
-
-P = ParamSpec("P")
-T = TypeVar("T")
 
 _CLEAN_UP_SECONDS = 1.0
 
@@ -23,7 +20,7 @@ _CLEAN_UP_SECONDS = 1.0
 class _Resolver(ThreadPoolExecutor):
     """Looks names up. Unlike the default executor, it goes on for other threads when the main thread has ended."""
 
-    def submit(self, fn: Callable[P, T], /, *args: P.args, **kwargs: P.kwargs) -> Future[T]:
+    def submit[**P, T](self, fn: Callable[P, T], /, *args: P.args, **kwargs: P.kwargs) -> Future[T]:
         future: Future[T] = Future()
         future.set_running_or_notify_cancel()
 
@@ -85,7 +82,7 @@ class _LoopThread:
 _threads: dict[int, _LoopThread] = {}
 
 
-def run(coroutine: Coroutine[Any, Any, T], functions: "Functions | None" = None) -> T:
+def run[T](coroutine: Coroutine[Any, Any, T], functions: Functions | None = None) -> T:
     """Waits for the result. An exception in this thread, such as KeyboardInterrupt, cancels the coroutine."""
     own = _threads.get(os.getpid()) or _threads.setdefault(os.getpid(), _LoopThread())
     if threading.current_thread() is own.thread:
@@ -123,7 +120,7 @@ class Functions:
     def __init__(self) -> None:
         self.inbox: queue.SimpleQueue[Callable[[], object] | None] = queue.SimpleQueue()
 
-    def awaitable(self, function: Callable[[Any], T]) -> Callable[[Any], Awaitable[T]]:
+    def awaitable[T](self, function: Callable[[Any], T]) -> Callable[[Any], Awaitable[T]]:
         def call(argument: Any) -> Awaitable[T]:
             result: Future[T] = Future()
             result.set_running_or_notify_cancel()
@@ -133,7 +130,7 @@ class Functions:
         return call
 
 
-def blocking(method: Callable[P, Coroutine[Any, Any, T]]) -> Callable[P, T]:
+def blocking[**P, T](method: Callable[P, Coroutine[Any, Any, T]]) -> Callable[P, T]:
     @functools.wraps(method, assigned=("__name__", "__doc__"), updated=())
     def call(*args: P.args, **kwargs: P.kwargs) -> T:
         return run(method(*args, **kwargs))
@@ -141,7 +138,7 @@ def blocking(method: Callable[P, Coroutine[Any, Any, T]]) -> Callable[P, T]:
     return call
 
 
-def iterating(method: Callable[P, AsyncIterator[T]]) -> Callable[P, Iterator[T]]:
+def iterating[**P, T](method: Callable[P, AsyncIterator[T]]) -> Callable[P, Iterator[T]]:
     @functools.wraps(method, assigned=("__name__", "__doc__"), updated=())
     def call(*args: P.args, **kwargs: P.kwargs) -> Iterator[T]:
         return _Items(cast(Pages[T], method(*args, **kwargs)))
@@ -149,7 +146,7 @@ def iterating(method: Callable[P, AsyncIterator[T]]) -> Callable[P, Iterator[T]]
     return call
 
 
-class _Items(Iterator[T]):
+class _Items[T](Iterator[T]):
     """Changes the thread once for each page."""
 
     def __init__(self, pages: Pages[T]) -> None:

@@ -2,26 +2,23 @@
 
 import asyncio
 from collections.abc import Awaitable, Callable, Coroutine, Iterable
-from typing import Any, TypeVar
+from typing import Any
 
 from dotkv._errors import DotKvError, NotAppliedError, RefusedError
 
-T = TypeVar("T")
-U = TypeVar("U")
-
-Results = Coroutine[Any, Any, list[U | DotKvError]]
+type Results[U] = Coroutine[Any, Any, list[U | DotKvError]]
 
 _AT_ONCE = 128
 
 
-def each(items: Iterable[T], call: Callable[[T], Awaitable[U]]) -> Results[U]:
+def each[T, U](items: Iterable[T], call: Callable[[T], Awaitable[U]]) -> Results[U]:
     """Reads the items at once, and so in the thread of the caller: they may come from a blocking scan."""
     if isinstance(items, str | bytes):
         raise TypeError("expected several keys, not one")
     return _each(list(items), call)
 
 
-async def _each(items: list[T], call: Callable[[T], Awaitable[U]]) -> list[U | DotKvError]:
+async def _each[T, U](items: list[T], call: Callable[[T], Awaitable[U]]) -> list[U | DotKvError]:
     """The timeout of each call begins when its turn has come. In an outage, the later ones are not sent."""
     waiting = enumerate(items)
     results: dict[int, U | DotKvError] = {}

@@ -2,12 +2,9 @@
 
 from collections import deque
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable
-from typing import TypeVar
-
-T = TypeVar("T")
 
 
-class Pages(AsyncIterator[T]):
+class Pages[T](AsyncIterator[T]):
     """The items of all pages. After an error or a cancellation it goes on where it was."""
 
     def __init__(self, fetch: Callable[[], Awaitable[Iterable[T] | None]]) -> None:
@@ -30,7 +27,7 @@ class Pages(AsyncIterator[T]):
         raise StopAsyncIteration
 
 
-def by_token(fetch: Callable[[str], Awaitable[tuple[list[T], str]]]) -> Pages[T]:
+def by_token[T](fetch: Callable[[str], Awaitable[tuple[list[T], str]]]) -> Pages[T]:
     """The pages of a scan, each of which names the next."""
     token: str | None = ""
 

@@ -6,9 +6,9 @@ import random
 import re
 import time
 from collections.abc import AsyncIterator, Awaitable, Callable
-from typing import Any, Generic, Unpack
+from typing import Any, Unpack
 
-from dotkv._codecs import Codec, V
+from dotkv._codecs import Codec
 from dotkv._errors import NotAppliedError
 from dotkv._options import new_id
 from dotkv._pages import by_token
@@ -42,7 +42,7 @@ _WRITES: dict[str, Rpc[Any]] = {
 _TAG = re.compile(r"\{[^}]*\}")
 
 
-class AsyncStrict(Generic[V]):
+class AsyncStrict[V = str]:
     """Keys of their own, whose names are text. A condition that does not hold is a result, not an error."""
 
     def __init__(self, caller: Caller, values: Codec[V]) -> None:

@@ -4,15 +4,15 @@ import enum
 from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import timedelta
-from typing import Generic, Self, TypedDict, Unpack
+from typing import Self, TypedDict, Unpack
 
-from dotkv._codecs import Codec, V
+from dotkv._codecs import Codec
 from dotkv._content import bytes_of
 from dotkv._proto import strict as pb
 from dotkv._times import Seconds, of_duration, to_duration
 
 
-class Conditions(TypedDict, Generic[V], total=False):
+class Conditions[V = str](TypedDict, total=False):
     """The keyword arguments that make a write conditional. Give at most one."""
 
     if_absent: bool
@@ -22,7 +22,7 @@ class Conditions(TypedDict, Generic[V], total=False):
     if_value: V
 
 
-class IncrementOptions(Conditions[V], total=False):
+class IncrementOptions[V = str](Conditions[V], total=False):
     """The keyword arguments of an increment."""
 
     min: int | None
@@ -40,12 +40,12 @@ class Verdict(enum.Enum):
     OUT_OF_BOUNDS = 3
 
     @classmethod
-    def _missing_(cls, value: object) -> "Verdict":
+    def _missing_(cls, value: object) -> Verdict:
         return cls.UNRECOGNIZED
 
 
 @dataclass(frozen=True)
-class StrictEntry(Generic[V]):
+class StrictEntry[V = str]:
     """A strict key that has a value."""
 
     key: str
@@ -56,7 +56,7 @@ class StrictEntry(Generic[V]):
 
 
 @dataclass(frozen=True)
-class StrictResult(Generic[V]):
+class StrictResult[V = str]:
     """The result of a write. It is true if the write was applied."""
 
     verdict: Verdict
@@ -71,7 +71,7 @@ class StrictResult(Generic[V]):
 
 
 @dataclass(frozen=True)
-class BatchResult(Generic[V]):
+class BatchResult[V = str]:
     """The result of a batch. It is true if the batch was applied."""
 
     verdict: Verdict
@@ -85,7 +85,7 @@ class BatchResult(Generic[V]):
         return self.verdict is Verdict.APPLIED
 
 
-class Batch(Generic[V]):
+class Batch[V = str]:
     """Operations on keys with the same tag in braces. All conditions are checked before the first change."""
 
     def __init__(self, codec: Codec[V]) -> None:
@@ -134,16 +134,16 @@ class Batch(Generic[V]):
         return given[0] if given else None
 
 
-def operations_of(batch: Batch[V]) -> list[pb.Operation]:
+def operations_of[V](batch: Batch[V]) -> list[pb.Operation]:
     return batch._operations
 
 
-def entry_of(entry: pb.Entry, codec: Codec[V]) -> StrictEntry[V] | None:
+def entry_of[V](entry: pb.Entry, codec: Codec[V]) -> StrictEntry[V] | None:
     if not entry.version:
         return None
     ttl = of_duration(entry.ttl) if entry.HasField("ttl") else None
     return StrictEntry(entry.key, codec.decode(bytes_of(entry, "value")), entry.version, ttl)
 
 
-def entries_of(entries: Iterable[pb.Entry], codec: Codec[V]) -> list[StrictEntry[V]]:
+def entries_of[V](entries: Iterable[pb.Entry], codec: Codec[V]) -> list[StrictEntry[V]]:
     return [found for entry in entries if (found := entry_of(entry, codec))]

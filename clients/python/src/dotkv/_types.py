@@ -2,10 +2,10 @@
 
 import enum
 from dataclasses import dataclass
-from typing import Generic, Unpack
+from typing import Unpack
 
 from dotkv._change import Change, request_of
-from dotkv._codecs import Codec, K, V
+from dotkv._codecs import Codec
 from dotkv._content import Content, content_of, elements_of
 from dotkv._options import WriteOptions, read_level, write_fields, write_level
 from dotkv._proto import replication as pb
@@ -34,7 +34,7 @@ class UpdateResult:
     request_id: str
 
 
-class AsyncTypes(Generic[K, V]):
+class AsyncTypes[K = str, V = str]:
     """Data types whose concurrent changes merge. Elements and registers have the codec of values."""
 
     def __init__(self, caller: Caller, keys: Codec[K], values: Codec[V]) -> None:

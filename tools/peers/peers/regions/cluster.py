@@ -67,7 +67,7 @@ class Client:
         self._web = http.client.HTTPConnection(HOME, node.port, timeout=CALL_SECONDS)
         self._socket: socket.socket | None = None
 
-    def __enter__(self) -> "Client":
+    def __enter__(self) -> Client:
         return self
 
     def __exit__(self, *_: object) -> None:

@@ -54,7 +54,7 @@ class Load:
         self._stop = threading.Event()
         self._threads = [threading.Thread(target=each.run, args=(self._stop,), daemon=True) for each in callers]
 
-    def __enter__(self) -> "Load":
+    def __enter__(self) -> Load:
         for thread in self._threads:
             thread.start()
         return self

@@ -4,7 +4,7 @@ import asyncio
 import os
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, replace
-from typing import Any, Generic, TypeVar, cast
+from typing import Any, cast
 
 from google.protobuf.message import Message
 
@@ -16,10 +16,8 @@ from dotkv._transport.channel import Channel
 from dotkv._transport.cluster import Cluster, Settings, log
 from dotkv._transport.failure import CLOSED, Code, Failure
 from dotkv._transport.node import Node
-from dotkv._transport.rpc import R, Rpc
+from dotkv._transport.rpc import Rpc
 from dotkv._transport.stream import Stream
-
-T = TypeVar("T")
 
 # While another node could take the call, a new connection is awaited only so long.
 _BRIEFLY_SECONDS = 0.3
@@ -51,7 +49,7 @@ class Link:
 
 
 @dataclass(frozen=True)
-class Following(Generic[R]):
+class Following[R: Message]:
     """A stream of answers from one node."""
 
     rpc: Rpc[R]
@@ -79,7 +77,7 @@ class Caller:
     consistency: Consistency = Consistency.DEFAULT
     sloppy: bool | None = None
 
-    async def call(self, rpc: Rpc[R], request: Message, key: bytes | None = None) -> R:
+    async def call[R: Message](self, rpc: Rpc[R], request: Message, key: bytes | None = None) -> R:
         """`key` chooses the node."""
         cluster = self.link.cluster()
         attempts = Attempts(rpc, self.timeout, cluster.loop.time())
@@ -107,11 +105,11 @@ class Caller:
             raise UnknownOutcomeError(message, "CONDITION_FAILED", request_id=request_id)
         return answer
 
-    async def call_at_once(self, rpc: Rpc[R], request: Message, wait: float = 0) -> R:
+    async def call_at_once[R: Message](self, rpc: Rpc[R], request: Message, wait: float = 0) -> R:
         """For locks, which neither wait behind other calls nor hold them up. A node may hold the call for `wait`."""
         return await self._read(rpc, wait, lambda _, channel, seconds: channel.call(rpc, request, seconds))
 
-    async def follow(self, rpc: Rpc[R], request: Message, wait: float) -> tuple[Following[R], R]:
+    async def follow[R: Message](self, rpc: Rpc[R], request: Message, wait: float) -> tuple[Following[R], R]:
         """A stream with its first answer, which may take `wait`."""
         cluster = self.link.cluster()
 
@@ -126,7 +124,7 @@ class Caller:
 
         return await self._read(rpc, wait, attempt)
 
-    async def _read(
+    async def _read[T](
         self, rpc: Rpc[Any], wait: float, attempt: Callable[[Node, Channel, float], Awaitable[T | Failure]]
     ) -> T:
         cluster = self.link.cluster()
@@ -137,7 +135,7 @@ class Caller:
         return answer
 
 
-async def _retry(
+async def _retry[T](
     cluster: Cluster,
     attempts: Attempts,
     key: bytes | None,
@@ -172,7 +170,7 @@ async def _retry(
     return None
 
 
-async def _attempt(
+async def _attempt[T](
     cluster: Cluster, node: Node, seconds: float, attempt: Callable[[Node, Channel, float], Awaitable[T | Failure]]
 ) -> T | Failure | None:
     """None if it has only connected. The client may know a better node after that."""

@@ -11,7 +11,7 @@ from dotkv._transport.credentials import Identity
 from dotkv._transport.endpoint import Endpoint
 from dotkv._transport.failure import Code, Failure
 from dotkv._transport.pipeline import Pipeline
-from dotkv._transport.rpc import R, Rpc, Service
+from dotkv._transport.rpc import Rpc, Service
 from dotkv._transport.stream import Stream
 
 # A larger request would hold up the others in a pipeline.
@@ -43,7 +43,7 @@ class Channel:
             return None
         return Failure(Code.UNAVAILABLE, message, str(self._endpoint), is_sent=False)
 
-    async def call(self, rpc: Rpc[R], request: Message, seconds: float) -> R | Failure:
+    async def call[R: Message](self, rpc: Rpc[R], request: Message, seconds: float) -> R | Failure:
         seconds = min(seconds, _MAX_ATTEMPT_SECONDS)
         service = rpc.service
         if service.pipeline and rpc.method in service.pipelined and request.ByteSize() <= _MAX_PIPELINED_BYTES:
@@ -59,13 +59,13 @@ class Channel:
             stream.cancel()
             raise
 
-    def start(self, rpc: Rpc[R], request: Message, *headers: tuple[str, str]) -> Stream:
+    def start[R: Message](self, rpc: Rpc[R], request: Message, *headers: tuple[str, str]) -> Stream:
         stream = self._open(rpc.path, *headers)
         stream.send(request.SerializeToString())
         stream.finish()
         return stream
 
-    async def receive(self, stream: Stream, rpc: Rpc[R], seconds: float) -> R | Failure:
+    async def receive[R: Message](self, stream: Stream, rpc: Rpc[R], seconds: float) -> R | Failure:
         received = await stream.receive(seconds)
         try:
             return received if isinstance(received, Failure) else rpc.response.FromString(received)

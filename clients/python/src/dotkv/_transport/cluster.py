@@ -7,7 +7,7 @@ import logging
 import weakref
 from collections.abc import Collection, Coroutine
 from dataclasses import dataclass, replace
-from typing import Any, TypeVar
+from typing import Any
 
 from dotkv._proto import cluster as pb
 from dotkv._transport.channel import Channel
@@ -19,8 +19,6 @@ from dotkv._transport.in_flight import InFlight
 from dotkv._transport.node import Node
 from dotkv._transport.partitions import partition_of
 from dotkv._transport.rpc import CLUSTER, Rpc
-
-T = TypeVar("T")
 
 GET_CLUSTER = Rpc(CLUSTER, "GetCluster", pb.GetClusterResponse)
 GET_LAYOUT = Rpc(CLUSTER, "GetLayout", pb.GetLayoutResponse)
@@ -90,7 +88,7 @@ class Cluster:
         credentials = self._settings.credentials
         return PLAIN if credentials is None else credentials.identity(is_urgent=is_urgent)
 
-    def spawn(self, work: Coroutine[Any, Any, T]) -> asyncio.Task[T]:
+    def spawn[T](self, work: Coroutine[Any, Any, T]) -> asyncio.Task[T]:
         """Runs it until the client is closed."""
         task = self.loop.create_task(work)
         self._tasks.add(task)

@@ -33,7 +33,7 @@ class Code(enum.IntEnum):
     UNAUTHENTICATED = 16
 
     @classmethod
-    def _missing_(cls, value: object) -> "Code":
+    def _missing_(cls, value: object) -> Code:
         return cls.UNKNOWN
 
 
@@ -45,7 +45,7 @@ class Outcome(enum.IntEnum):
     UNKNOWN = 2
 
     @classmethod
-    def _missing_(cls, value: object) -> "Outcome":
+    def _missing_(cls, value: object) -> Outcome:
         return cls.UNKNOWN
 
 

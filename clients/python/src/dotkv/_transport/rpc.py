@@ -2,13 +2,11 @@
 
 from collections.abc import Callable
 from dataclasses import dataclass
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from google.protobuf.message import Message
 
 from dotkv._proto import replication, strict
-
-R = TypeVar("R", bound=Message)
 
 MAX_ANSWER_BYTES = 64 << 20
 
@@ -42,7 +40,7 @@ CLUSTER = Service("dotkv.cluster.v1.ClusterService")
 
 
 @dataclass(frozen=True)
-class Rpc(Generic[R]):
+class Rpc[R: Message]:
     service: Service
     method: str
     response: type[R]

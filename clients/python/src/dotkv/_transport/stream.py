@@ -27,7 +27,7 @@ _MAX_MESSAGE_BYTES = MAX_ANSWER_BYTES + 1024
 class Stream:
     """The node may send more only when all whole messages are taken, so a slow reader needs no more memory."""
 
-    def __init__(self, connection: "Connection", number: int) -> None:
+    def __init__(self, connection: Connection, number: int) -> None:
         self._connection = connection
         self._input = bytearray()
         self._unacknowledged_bytes = 0
