@@ -21,12 +21,15 @@ RUN echo 'dotkv:x:10001:10001::/var/lib/dotkv:/nonexistent' >/image/etc/passwd \
  && echo 'hosts: files dns' >/image/etc/nsswitch.conf \
  && chown 10001:10001 /image/var/lib/dotkv
 
-# Of the archive it keeps what runs. It has no env to find bash with.
+# Of the archive it keeps what runs. It has no env to find bash with. The Maven of the system is too old for the
+# build, and only fetches a newer one.
 COPY . /source
 RUN cd /source \
  && if ! compgen -G 'dotkv-*.tar.gz'; then \
       apt-get update -qq \
       && apt-get install -y -qq --no-install-recommends git make maven >/dev/null \
+      && (cd /tmp && mvn -B -q dependency:copy -Dartifact=org.apache.maven:apache-maven:3.10.3:tar.gz:bin -DoutputDirectory=.) \
+      && tar -x -z -f /tmp/apache-maven-*.tar.gz --strip-components 1 -C /usr/local \
       && make dist \
       && cd target/dist; \
     fi \

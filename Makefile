@@ -33,7 +33,7 @@ print-jdk:
 QUIET := -Dorg.slf4j.simpleLogger.defaultLogLevel=warn
 # Builds modules side by side.
 PARALLEL := -T 1C
-BUF := npx --yes @bufbuild/buf@1.75.0
+BUF := npx --yes @bufbuild/buf@1.76.0
 
 MODULES := $(filter-out system-tests,$(shell sed -n 's,.*<module>\(.*\)</module>.*,\1,p' pom.xml))
 OF_PROGRAM := $(filter-out clients/testkit node-tests,$(MODULES))
@@ -245,7 +245,7 @@ install: jdk ## put the Java client and the test kit, with sources and Javadoc, 
 .PHONY: docs
 docs: ## build the manual as a site with search, into target/docs/site; fails on a broken link
 	@[ -x target/docs/venv/bin/pip ] || python3 -m venv target/docs/venv
-	@target/docs/venv/bin/pip install --quiet --disable-pip-version-check --no-compile zensical==0.1.1
+	@target/docs/venv/bin/pip install --quiet --disable-pip-version-check --no-compile zensical==0.1.9
 	@target/docs/venv/bin/python .ci/make-site.py
 	@echo "built: target/docs/site/index.html"
 

@@ -72,23 +72,22 @@
     <!-- Lincheck warns of each field of a record or a lambda, although those never change. -->
     <test.options>${jvm.flags} -XX:+UseSerialGC ${test.compiler} ${test.memory} ${test.keys} -ea -Xmx${test.heap} -Dlincheck.logLevel=ERROR</test.options>
 
-    <grpc.version>1.85.1</grpc.version>
-    <!-- The newest generator of stubs that is published for Linux too. Its code runs on later versions. -->
-    <grpc-generator.version>1.83.0</grpc-generator.version>
+    <grpc.version>1.86.0</grpc.version>
     <!-- Of all of Netty and its BoringSSL. At least the one that this release of gRPC is tested with. -->
-    <netty.version>4.2.18.Final</netty.version>
-    <protobuf.version>4.36.2</protobuf.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <luajava.version>4.0.2</luajava.version>
     <guava.version>33.8.0-jre</guava.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.6</logback.version>
-    <bouncycastle.version>1.86</bouncycastle.version>
-    <nimbus.version>10.11</nimbus.version>
+    <logback.version>1.6.10</logback.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
+    <nimbus.version>10.11.2</nimbus.version>
     <picocli.version>4.7.7</picocli.version>
-    <opentelemetry.version>1.68.0</opentelemetry.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
+    <!-- The version that the exporter of OpenTelemetry is built with. -->
     <prometheus.version>1.8.0</prometheus.version>
-    <gson.version>2.14.0</gson.version>
+    <gson.version>2.15.0</gson.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
@@ -96,7 +95,7 @@
     <snakeyaml.version>2.7</snakeyaml.version>
     <jazzer.version>0.30.0</jazzer.version>
     <lincheck.version>3.7</lincheck.version>
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
   </properties>
 
@@ -280,7 +279,7 @@
       <dependency>
         <groupId>org.webjars.npm</groupId>
         <artifactId>preact</artifactId>
-        <version>10.26.4</version>
+        <version>10.28.0</version>
       </dependency>
       <dependency>
         <groupId>org.webjars.npm</groupId>
@@ -439,12 +438,12 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
           <configuration>
             <archive>
               <manifest>
@@ -457,7 +456,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -467,7 +466,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.0</version>
+          <version>3.8.1</version>
         </plugin>
         <plugin>
           <groupId>org.cyclonedx</groupId>
@@ -477,12 +476,12 @@
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.3</version>
+          <version>5.1.14</version>
         </plugin>
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <palantirJavaFormat>
@@ -501,7 +500,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <goals>
@@ -510,11 +509,11 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.8.6,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <requireJavaVersion>
-                  <version>[17,)</version>
-                  <message>Maven itself needs a JDK 17 or later; DotKV is compiled and run by the JDK 25 found beside it.</message>
+                  <version>[25,)</version>
+                  <message>DotKV needs a JDK 25 or later. The script .mvn/mvn runs Maven on one.</message>
                 </requireJavaVersion>
               </rules>
             </configuration>
@@ -557,7 +556,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <argLine>${test.options}</argLine>
           <!-- Processes that tests start never go to the cluster of somebody's current context. -->
@@ -572,34 +571,6 @@
   </build>
 
   <profiles>
-    <!-- Maven on an older JDK compiles and tests with a JDK 25 that it finds beside it. -->
-    <profile>
-      <id>older-jdk</id>
-      <activation>
-        <jdk>(,25)</jdk>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-toolchains-plugin</artifactId>
-            <version>3.3.0</version>
-            <executions>
-              <execution>
-                <goals>
-                  <goal>select-jdk-toolchain</goal>
-                </goals>
-                <configuration>
-                  <version>[25,)</version>
-                  <discoverToolchains>true</discoverToolchains>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-
     <!-- make test and make check: writes the options and the class path of a module's tests, for .ci/run-tests. -->
     <profile>
       <id>test-arguments</id>
@@ -648,7 +619,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.4.0</version>
+            <version>3.5.0</version>
             <executions>
               <execution>
                 <goals>
@@ -681,7 +652,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-deploy-plugin</artifactId>
-            <version>3.1.4</version>
+            <version>3.2.0</version>
           </plugin>
         </plugins>
       </build>

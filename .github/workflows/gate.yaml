@@ -27,6 +27,16 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.15"
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: .ci/order/go.mod
+          cache: false
       - run: .ci/run
       - if: failure()
         uses: actions/upload-artifact@v6

@@ -11,7 +11,7 @@
   <description>The commands of dotkv that talk to a cluster</description>
 
   <properties>
-    <jline.version>4.6.0</jline.version>
+    <jline.version>4.7.1</jline.version>
   </properties>
 
   <dependencies>

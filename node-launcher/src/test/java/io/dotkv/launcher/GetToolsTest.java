@@ -47,7 +47,7 @@ final class GetToolsTest {
             echo 'JAVA_VERSION="25.0.1"' >jdk/release
             mkdir -p mac/Contents
             cp -R jdk mac/Contents/Home
-            program maven/bin/mvn 'Apache Maven 3.9.16 on "$JAVA_HOME" "$@"'
+            program maven/bin/mvn 'Apache Maven 3.10.3 on "$JAVA_HOME" "$@"'
             program valkey/bin/valkey-server 'Valkey server v=9.1.0'
             program valkey/bin/valkey-cli 'fetched redis-cli'
             program ./grpcurl 'fetched grpcurl'
@@ -149,7 +149,7 @@ final class GetToolsTest {
 
     @Test
     void toolsThatAreTooOldAreReplacedOnce() throws Exception {
-        machine.script("path/mvn", "#!/bin/sh\necho Apache Maven 3.8.5");
+        machine.script("path/mvn", "#!/bin/sh\necho Apache Maven 3.9.16");
         machine.script("path/valkey-server", "#!/bin/sh\necho Valkey server v=8.1.1");
         machine.script("my home/.jdks/old/bin/javac", "");
         machine.script("my home/.jdks/old/release", "JAVA_VERSION=\"21.0.1\"\n");
@@ -157,7 +157,7 @@ final class GetToolsTest {
 
         assertThat(output("make -f Makefile -f probe probe"))
                 .contains("getting a JDK 25 from http", "getting Maven", "getting Valkey", "into " + cache)
-                .contains("v=9.1.0", "Maven 3.9.16 on " + cache + "/jdk");
+                .contains("v=9.1.0", "Maven 3.10.3 on " + cache + "/jdk");
         assertThat(output("make test-tools")).isEmpty();
         assertThat(requests).hasSize(3);
     }
@@ -189,7 +189,7 @@ final class GetToolsTest {
     void aDownloadWithAnotherChecksumIsRefused() throws Exception {
         Files.write(folder.resolve("tools/maven.tgz"), archive("jdk.tgz"));
 
-        assertThat(refusal(".mvn/get maven")).contains("Maven 3.9 (the download does not have the pinned checksum)");
+        assertThat(refusal(".mvn/get maven")).contains("Maven 3.10 (the download does not have the pinned checksum)");
         assertThat(attempts()).isZero();
     }
 
@@ -203,7 +203,7 @@ final class GetToolsTest {
         assertThat(attempts()).isZero();
 
         sendsSecondHalf = CompletableFuture.completedFuture(true);
-        assertThat(output(".mvn/mvn")).contains("Maven 3.9.16");
+        assertThat(output(".mvn/mvn")).contains("Maven 3.10.3");
     }
 
     @Test
@@ -237,7 +237,7 @@ final class GetToolsTest {
 
     @Test
     void toolsThatWereDeletedFromTheCacheAreFetchedAgain() throws Exception {
-        assertThat(output("make jdk && rm -r ~/.cache/dotkv/tools && .mvn/mvn")).contains("Maven 3.9.16");
+        assertThat(output("make jdk && rm -r ~/.cache/dotkv/tools && .mvn/mvn")).contains("Maven 3.10.3");
         assertThat(requests).hasSize(4);
     }
 
@@ -246,7 +246,7 @@ final class GetToolsTest {
         machine.script("path/conda", "#!/bin/sh\necho many; echo lines >&2; exit 1");
         makers.close();
 
-        assertThat(refusal("make test")).contains("Please install a JDK 25", "Maven 3.9", "Valkey 9.1");
+        assertThat(refusal("make test")).contains("Please install a JDK 25", "Maven 3.10", "Valkey 9.1");
     }
 
     @Test

@@ -36,7 +36,7 @@ public final class ConsolePages implements HttpRoute {
     private static final Pattern IMPORT_MAP =
             Pattern.compile("<script type=\"importmap\">(.*?)</script>", Pattern.DOTALL);
     private static final String PAGE = "index.html";
-    private static final String PREACT = "/META-INF/resources/webjars/preact/10.26.4/";
+    private static final String PREACT = "/META-INF/resources/webjars/preact/10.28.0/";
     private static final String UPLOT = "/META-INF/resources/webjars/uplot/1.6.30/";
 
     private static final Map<String, String> LIBRARIES = Map.of(
