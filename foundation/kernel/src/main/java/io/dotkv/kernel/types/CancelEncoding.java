@@ -62,7 +62,7 @@ final class CancelEncoding {
                 entries.add(new Cancels.Entry(
                         first.actor(), first.counter(), last, AttemptEncoding.readNumber(reader), count == 0));
             }
-            return entries;
+            return List.copyOf(entries);
         } catch (MalformedException e) {
             return List.of();
         }
