@@ -168,14 +168,16 @@ class LoadAndDumpTest extends RealNodeTest {
     @Test
     void whatIsNearlyAJsonEntryIsRefusedInWords() throws Exception {
         String lines = "{\"key\":\"a\",\"value\":7}\n{\"key\":\"a\",\"val\n{\"key\":\"a\",\"rawValue\":\"?\"}\n"
-                + "{\"key\":\"a\",\"value\":\"1\"} {}\n[\"key\"]\n\n";
+                + "{\"key\":\"a\",\"value\":\"1\"} {}\n[\"key\"]\n\n"
+                + "{\"key\":\"a\",\"content\":{\"map\":{\"\\ud800\":{}}}}\n";
         assertThat(run("load", file(lines).toString(), "--format=jsonl").err())
                 .contains(
                         "line 1 was not loaded: its value is not text: write it in quotes",
                         "line 2 was not loaded: it ",
                         "line 3 was not loaded: its rawValue is not base64",
                         "line 4 was not loaded: ",
-                        "line 5 was not loaded: it is not JSON")
+                        "line 5 was not loaded: it is not JSON",
+                        "line 7 was not loaded: its text has half")
                 .doesNotContain("Exception", "column");
         assertThat(SharedNode.keys()).isEmpty();
     }

@@ -79,6 +79,12 @@ class KeysTest {
     }
 
     @Test
+    void jsonWithHalfASurrogatePairIsRead() {
+        keys.put("k", "\"cut \\ud83d\"");
+        assertThat(db.keys(Codec.json(String.class)).get("k").values()).containsExactly("cut \ud83d");
+    }
+
+    @Test
     void anUpdateWhoseFunctionFailsWritesNothing() {
         keys.put("k", "v");
         assertThatThrownBy(() -> keys.update("k", values -> values.get(1)))

@@ -121,12 +121,12 @@ final class ContentParser {
             throw malformed("a value has both value and rawValue");
         }
         JsonElement text = fields.get("value");
-        return text == null ? bytes(fields.get("rawValue")) : JsonEntry.utf8(text(text));
+        return text == null ? bytes(fields.get("rawValue")) : Bytes.of(text(text));
     }
 
     private static Set<Bytes> set(@Nullable JsonElement json) throws BadLine {
         Map<String, JsonElement> fields = fields(json, "elements rawElements");
-        Set<Bytes> set = new LinkedHashSet<>(list(fields, "elements", element -> JsonEntry.utf8(text(element))));
+        Set<Bytes> set = new LinkedHashSet<>(list(fields, "elements", element -> Bytes.of(text(element))));
         set.addAll(list(fields, "rawElements", ContentParser::bytes));
         return set;
     }
@@ -135,7 +135,7 @@ final class ContentParser {
         Map<String, Content<Bytes>> map = new LinkedHashMap<>();
         if (json instanceof JsonObject fields) {
             for (var field : fields.entrySet()) {
-                map.put(JsonEntry.utf8(field.getKey()).toString(), field(field.getValue()));
+                map.put(field.getKey(), field(field.getValue()));
             }
         } else if (json != null) {
             throw malformed("Expect a map object but found: " + json);

@@ -74,7 +74,10 @@ final class JsonEntry {
         } catch (EOFException e) {
             throw new BadLine("it ends within its JSON; a line holds " + SHAPE);
         } catch (MalformedJsonException | JsonParseException | IllegalStateException e) {
-            throw new BadLine("it is not JSON; a line holds " + SHAPE);
+            throw new BadLine(
+                    String.valueOf(e.getMessage()).contains("Unpaired surrogate")
+                            ? "its text has half of a surrogate pair"
+                            : "it is not JSON; a line holds " + SHAPE);
         } catch (IOException impossible) {
             throw new IllegalStateException("text is always read", impossible);
         }
@@ -86,9 +89,9 @@ final class JsonEntry {
         while (reader.hasNext()) {
             String name = reader.nextName();
             switch (name) {
-                case "key" -> key = once("key", key, utf8(text(name, reader)));
+                case "key" -> key = once("key", key, Bytes.of(text(name, reader)));
                 case "rawKey", "raw_key" -> key = once("key", key, base64(name, text(name, reader)));
-                case "value" -> value = once("value", value, utf8(text(name, reader)));
+                case "value" -> value = once("value", value, Bytes.of(text(name, reader)));
                 case "rawValue", "raw_value" -> value = once("value", value, base64(name, text(name, reader)));
                 case "content" -> content = once("content", content, content(reader));
                 case "stringPart" -> {
@@ -198,15 +201,6 @@ final class JsonEntry {
                     Base64.getDecoder().decode(text.replace('-', '+').replace('_', '/')));
         } catch (IllegalArgumentException malformed) {
             throw new BadLine("its " + name + " is not base64");
-        }
-    }
-
-    /** Half of a surrogate pair can be written in JSON, but is no text. */
-    static Bytes utf8(String text) throws BadLine {
-        try {
-            return Bytes.of(text);
-        } catch (IllegalArgumentException malformed) {
-            throw new BadLine("its text has half of a surrogate pair");
         }
     }
 }

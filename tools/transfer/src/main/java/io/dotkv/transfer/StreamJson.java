@@ -85,6 +85,6 @@ final class StreamJson {
         if ((text != null) == parts.containsKey(asBytes)) {
             throw new BadLine("a field in its stream needs either " + asText + " or " + asBytes);
         }
-        return text == null ? ContentParser.bytes(parts.get(asBytes)) : JsonEntry.utf8(ContentParser.text(text));
+        return text == null ? ContentParser.bytes(parts.get(asBytes)) : Bytes.of(ContentParser.text(text));
     }
 }

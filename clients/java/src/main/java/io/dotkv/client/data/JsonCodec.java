@@ -10,7 +10,8 @@ import com.google.gson.ToNumberPolicy;
 final class JsonCodec<T> implements Codec<T> {
     private static final Gson GSON = new GsonBuilder()
             .disableHtmlEscaping()
-            .setStrictness(Strictness.STRICT)
+            // STRICT refuses the escape of half a surrogate pair, which is valid JSON that other languages write.
+            .setStrictness(Strictness.LEGACY_STRICT)
             // As doubles, the numbers of a map would change when it is written back.
             .setObjectToNumberStrategy(ToNumberPolicy.LAZILY_PARSED_NUMBER)
             .create();

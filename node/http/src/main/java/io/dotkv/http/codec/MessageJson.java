@@ -1,7 +1,6 @@
 package io.dotkv.http.codec;
 
 import com.google.common.base.Ascii;
-import com.google.common.base.Utf8;
 import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
@@ -99,23 +98,14 @@ public final class MessageJson {
             case BEGIN_ARRAY -> in.beginArray();
             case END_ARRAY -> in.endArray();
             case NAME -> {
-                if (!names.element().add(whole(in.nextName(), in))) {
+                if (!names.element().add(in.nextName())) {
                     throw new IOException("the name at " + in.getPath() + " is given twice");
                 }
             }
             case STRING -> {
-                var _ = whole(in.nextString(), in);
+                var _ = in.nextString();
             }
             case NUMBER, BOOLEAN, NULL, END_DOCUMENT -> in.skipValue();
-        }
-    }
-
-    private static String whole(String text, JsonReader in) throws IOException {
-        try {
-            var _ = Utf8.encodedLength(text);
-            return text;
-        } catch (IllegalArgumentException e) {
-            throw new IOException("the text at " + in.getPreviousPath() + " has half of a surrogate pair", e);
         }
     }
 
