@@ -55,7 +55,7 @@ final class KeyRules {
                         key,
                         "has " + DisplayText.count(key.elements(), "element", "elements") + " with "
                                 + DisplayText.size(key.bytes())
-                                + ". That is too much for DUMP or RESTORE, and may be for one reply.");
+                                + ". That may be too much for DUMP, RESTORE or one reply.");
             }
             return kind;
         }

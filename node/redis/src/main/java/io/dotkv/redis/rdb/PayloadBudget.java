@@ -18,10 +18,12 @@ public final class PayloadBudget implements ValueBudget {
 
     private static final int ELEMENT_OVERHEAD_BYTES = 128;
 
+    /** Decoding a value of this much takes about a second, in which its thread serves no other client. */
+    private static final long MOST_MEMORY_BYTES = 192 << 20;
+
     private final ReplyRoom.@Nullable Hold hold;
     private final long maxBytes;
     private final long requestBytes;
-    private long elements;
     private long elementBytes;
     private long bufferBytes;
     private long takenBytes;
@@ -37,14 +39,13 @@ public final class PayloadBudget implements ValueBudget {
     /** @param hold null to check only the limits */
     public PayloadBudget(ReplyRoom.@Nullable Hold hold, long maxBytes, long requestBytes) {
         this.hold = hold;
-        this.maxBytes = maxBytes;
+        this.maxBytes = Math.min(maxBytes, MOST_MEMORY_BYTES);
         this.requestBytes = requestBytes;
     }
 
     @Override
     public Element keep(Element element) {
         elementBytes += element.sizeBytes();
-        checkCount(++elements);
         check(elementBytes <= MAX_BYTES);
         take(element.sizeBytes() + ELEMENT_OVERHEAD_BYTES);
         return element;
@@ -59,23 +60,29 @@ public final class PayloadBudget implements ValueBudget {
 
     @Override
     public void checkCount(long items) {
-        check(items <= Allowance.MAX_ITEMS);
+        if (items > Math.max(Allowance.MAX_ITEMS, maxBytes / ELEMENT_OVERHEAD_BYTES)) {
+            throw lackOfMemory();
+        }
     }
 
     private static void check(boolean fits) {
-        CommandException.unless(
-                fits, "ERR DUMP and RESTORE take at most 250000 elements and 16 MiB: copy the key in parts");
+        CommandException.unless(fits, "ERR DUMP and RESTORE take at most 16 MiB: copy the key in parts");
     }
 
     private void take(long bytes) {
         if (requestBytes + takenBytes + bytes > maxBytes) {
-            throw new CommandException("ERR the value needs more than the " + (maxBytes >> 20)
-                    + " MiB that this node has for requests: work in parts, or raise --memory-mib");
+            throw lackOfMemory();
         }
         takenBytes += bytes;
         if (hold != null) {
             hold.resize(takenBytes);
         }
+    }
+
+    private CommandException lackOfMemory() {
+        return new CommandException("ERR the value needs more than the " + (maxBytes >> 20)
+                + " MiB that this node has for requests: work in parts"
+                + (maxBytes < MOST_MEMORY_BYTES ? ", or raise --memory-mib" : ""));
     }
 
     /** Gives the memory back. */

@@ -17,6 +17,7 @@ import io.dotkv.kernel.collections.StreamRecord;
 import io.dotkv.kernel.collections.StreamRecords;
 import io.dotkv.kernel.testkit.Soak;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -190,6 +191,24 @@ class DumpedValueTest {
 
         assertThatThrownBy(() -> new PayloadBudget(null, 4 << 20, 2 << 20).buffer(3 << 20))
                 .hasMessageContainingAll("ERR the value needs more than the 4 MiB", "--memory-mib");
+    }
+
+    @Test
+    void onlyMemoryBoundsTheNumberOfElements() {
+        DumpedValue list = new DumpedValue(
+                Kind.LIST, Collections.nCopies(300_000, Element.field(Bytes.EMPTY, Bytes.utf8("job"))));
+        Bytes payload = list.encode(new PayloadBudget(null, ROOM_BYTES, 0));
+
+        assertThat(decode(payload).elements()).hasSize(300_000);
+        assertThatThrownBy(() -> DumpedValue.decode(payload, 1, new PayloadBudget(null, 24 << 20, 0)))
+                .hasMessageContaining("more than the 24 MiB");
+    }
+
+    @Test
+    void noPayloadKeepsTheThreadOfALargeNodeForLong() {
+        assertThatThrownBy(() -> new PayloadBudget(null, 512 << 20, 190 << 20).buffer(3 << 20))
+                .hasMessageContaining("more than the 192 MiB")
+                .hasMessageNotContaining("--memory-mib");
     }
 
     @Test
