@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -89,8 +90,8 @@ final class CutNetwork implements AutoCloseable {
     void cutFrom(int number) {
         for (int other = 0; other < size; other++) {
             if (other != number - 1) {
-                links[number - 1][other].silenceThere();
-                links[other][number - 1].silenceBack();
+                link(number - 1, other).silenceThere();
+                link(other, number - 1).silenceBack();
             }
         }
     }
@@ -99,8 +100,8 @@ final class CutNetwork implements AutoCloseable {
     void cutTo(int number) {
         for (int other = 0; other < size; other++) {
             if (other != number - 1) {
-                links[number - 1][other].silenceBack();
-                links[other][number - 1].silenceThere();
+                link(number - 1, other).silenceBack();
+                link(other, number - 1).silenceThere();
             }
         }
     }
@@ -110,8 +111,8 @@ final class CutNetwork implements AutoCloseable {
         for (int from = 0; from < size; from++) {
             for (int to = 0; to < size; to++) {
                 if (side.contains(nodes.get(from)) != side.contains(nodes.get(to))) {
-                    links[from][to].silenceThere();
-                    links[from][to].silenceBack();
+                    link(from, to).silenceThere();
+                    link(from, to).silenceBack();
                 }
             }
         }
@@ -119,6 +120,10 @@ final class CutNetwork implements AutoCloseable {
 
     void heal() {
         forEachLink(SilentLink::heal);
+    }
+
+    private SilentLink link(int from, int to) {
+        return Objects.requireNonNull(links[from][to]);
     }
 
     private void forEachLink(Consumer<SilentLink> visitor) {

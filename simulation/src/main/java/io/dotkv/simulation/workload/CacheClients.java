@@ -35,6 +35,7 @@ public final class CacheClients implements CheckedClients {
     }
 
     @Override
+    @SuppressWarnings("DistinctVarargsChecker") // The equal calls start two clients.
     public void begin() {
         CacheHistory.KEYS.forEach(
                 key -> ports.history().commanded(DatabaseKeys.stored(CacheHistory.DATABASE, Key.of(key))));

@@ -231,6 +231,11 @@ final class Overlay {
             this.stored = end;
         }
 
+        private int compareToStaged(Bytes next) {
+            Bytes first = staged.peek().getKey();
+            return direction * Integer.signum(next.compareTo(first));
+        }
+
         @Override
         protected @Nullable Entry computeNext() {
             while (true) {
@@ -238,11 +243,7 @@ final class Overlay {
                 if (!staged.hasNext() && next == null) {
                     return endOfData();
                 }
-                int order = next == null
-                        ? 1
-                        : staged.hasNext()
-                                ? direction * next.compareTo(staged.peek().getKey())
-                                : -1;
+                int order = next == null ? 1 : staged.hasNext() ? compareToStaged(next) : -1;
                 isTaken = order <= 0;
                 if (next != null && order < 0) {
                     return new Entry(next, Bytes.wrap(cursor.value()), false);

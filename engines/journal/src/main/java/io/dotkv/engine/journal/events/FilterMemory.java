@@ -20,6 +20,7 @@ final class FilterMemory implements AutoCloseable {
         this.release = release;
     }
 
+    @SuppressWarnings("MustBeClosedChecker") // The result closes the arena.
     static FilterMemory zeros(long bytes) {
         if (bytes <= SMALL_BYTES) {
             return new FilterMemory(Arena.ofAuto().allocate(bytes, CACHE_LINE_BYTES), () -> {});
@@ -48,6 +49,7 @@ final class FilterMemory implements AutoCloseable {
         }
     }
 
+    @SuppressWarnings("MustBeClosedChecker") // The result closes the arena.
     private static FilterMemory mapped(RunFile file, long position, long bytes) throws IOException {
         Arena arena = Arena.ofShared();
         try {
