@@ -195,8 +195,8 @@ class DumpedValueTest {
 
     @Test
     void onlyMemoryBoundsTheNumberOfElements() {
-        DumpedValue list = new DumpedValue(
-                Kind.LIST, Collections.nCopies(300_000, Element.field(Bytes.EMPTY, Bytes.utf8("job"))));
+        DumpedValue list =
+                new DumpedValue(Kind.LIST, Collections.nCopies(300_000, Element.field(Bytes.EMPTY, Bytes.utf8("job"))));
         Bytes payload = list.encode(new PayloadBudget(null, ROOM_BYTES, 0));
 
         assertThat(decode(payload).elements()).hasSize(300_000);
