@@ -135,7 +135,8 @@ class ActivityTest {
                         .mapToLong(each -> each)
                         .sum())
                 .isEqualTo(KEYS + 2);
-        assertThat(first.getData().getKeysEstimate()).isEqualTo(KEYS);
+        // The estimate can be some seconds old.
+        var _ = await("n1 counts its keys", nodes -> nodes.getFirst().getData().getKeysEstimate() == KEYS);
         assertThat(filling).noneMatch(NodeActivity::hasSources);
         assertThat(filling.getLast().getCopy().getTotalBytes()).isGreaterThan(KEYS / 2L * VALUE_BYTES);
 
