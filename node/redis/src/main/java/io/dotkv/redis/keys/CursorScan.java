@@ -46,6 +46,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A scan of the shard port keeps the slots with which it has begun. They are part of its bookmarks, and of the hash.
  * A node without the bookmark goes on with all slots, from the start unless another node tells the key.
+ *
+ * <p>If a primary fails during the first round of a scan, redis-py keeps the first pages of the others, and asks only
+ * new primaries. The slots of the failed one go to existing primaries, however. So a scan of some slots never ends at
+ * its first page, and begins again at its second if the node has gained slots in between.
  */
 final class CursorScan {
 
@@ -59,8 +63,16 @@ final class CursorScan {
 
     private enum State {
         FOUND,
+        /** A scan of some slots has listed its first page. */
+        BEGUN,
+        /** The same, and that page had all keys. */
+        EXHAUSTED,
         SEARCHING_REST,
-        SEARCHING_ALL
+        SEARCHING_ALL;
+
+        boolean isSearching() {
+            return this == SEARCHING_REST || this == SEARCHING_ALL;
+        }
     }
 
     private record Bookmark(State state, KeyPlace place, SlotSet slots) {
@@ -92,7 +104,7 @@ final class CursorScan {
             Asked asked = read(session, request, program);
             SlotSet slots = session.share().scan();
             // No node gives a cursor with the highest bit, so a search for it would end at the start too.
-            return asked.cursor() <= 0 ? list(asked, KeyPlace.START, slots) : resume(asked);
+            return asked.cursor() <= 0 ? list(asked, KeyPlace.START, slots, !slots.isAll()) : resume(asked);
         }));
     }
 
@@ -132,12 +144,14 @@ final class CursorScan {
     }
 
     private Optional<Bookmark> found(Cursor cursor) {
-        return Optional.ofNullable(bookmarks.getIfPresent(cursor)).filter(bookmark -> bookmark.state() == State.FOUND);
+        return Optional.ofNullable(bookmarks.getIfPresent(cursor))
+                .filter(bookmark -> !bookmark.state().isSearching());
     }
 
     private Optional<Bytes> tell(Cursor asked) {
         boolean isByPartition = asked.number() < 0;
         return found(new Cursor(asked.database(), asked.prefix(), isByPartition ? -asked.number() : asked.number()))
+                .filter(bookmark -> bookmark.state() != State.EXHAUSTED)
                 .map(Bookmark::place)
                 .filter(place -> place.isByPartition() == isByPartition)
                 .map(place -> DatabaseKeys.nameOf(place.after()));
@@ -161,10 +175,10 @@ final class CursorScan {
     private CompletionStage<Reply> resume(Asked asked) {
         Cursor cursor = cursor(asked, asked.cursor());
         return found(cursor)
-                .map(at -> list(asked, at.place(), at.slots()))
+                .map(at -> goOn(asked, at))
                 .orElseGet(() -> askPeers(asked)
                         .thenComposeAsync(
-                                told -> told.isPresent() ? list(asked, told.get(), SlotSet.ALL) : search(asked),
+                                told -> told.isPresent() ? list(asked, told.get(), SlotSet.ALL, false) : search(asked),
                                 asked.listing().session().scheduler()::execute));
     }
 
@@ -178,8 +192,8 @@ final class CursorScan {
     }
 
     private CompletionStage<Reply> resume(Asked asked, Bookmark at, int pagesLeft) {
-        if (at.state() == State.FOUND) {
-            return list(asked, at.place(), at.slots());
+        if (!at.state().isSearching()) {
+            return goOn(asked, at);
         } else if (pagesLeft == 0) {
             bookmarks.put(cursor(asked, asked.cursor()), at);
             return CompletableFuture.completedFuture(reply(asked.cursor(), List.of()));
@@ -202,18 +216,43 @@ final class CursorScan {
                 : new Bookmark(at.state(), next);
     }
 
-    private CompletionStage<Reply> list(Asked asked, KeyPlace place, SlotSet slots) {
+    private CompletionStage<Reply> goOn(Asked asked, Bookmark at) {
+        if (at.state() != State.FOUND) {
+            SlotSet present = asked.listing().session().share().scan();
+            if (!present.without(at.slots()).isEmpty()) {
+                return list(asked, KeyPlace.START, at.slots().with(present), false);
+            }
+        }
+        return at.state() == State.EXHAUSTED
+                ? CompletableFuture.completedFuture(reply(0, List.of()))
+                : list(asked, at.place(), at.slots(), false);
+    }
+
+    /** @param mayGainSlots whether the next page has to check that the node has no further slots */
+    private CompletionStage<Reply> list(Asked asked, KeyPlace place, SlotSet slots, boolean mayGainSlots) {
         return asked.listing().withSlots(slots).page(place, asked.count()).thenApply(page -> {
             long next = 0;
             KeyPlace end = page.next();
             if (end != null) {
-                Bytes last = DatabaseKeys.nameOf(end.after());
-                next = numberOf(slots.isAll() ? last : last.concat(Bytes.wrap(slots.toBytes())), end.isByPartition());
-                bookmarks.put(cursor(asked, next), new Bookmark(State.FOUND, end, slots));
+                next = remember(asked, new Bookmark(mayGainSlots ? State.BEGUN : State.FOUND, end, slots));
                 bookmarks.put(cursor(asked, LAST_STOP), new Bookmark(State.SEARCHING_REST, end));
+            } else if (mayGainSlots) {
+                next = remember(asked, new Bookmark(State.EXHAUSTED, place, slots));
             }
             return reply(next, page.matching(asked.filter()));
         });
+    }
+
+    /** Returns the cursor of the bookmark. */
+    private long remember(Asked asked, Bookmark at) {
+        Bytes hashed = DatabaseKeys.nameOf(at.place().after());
+        if (!at.slots().isAll()) {
+            hashed = hashed.concat(Bytes.wrap(at.slots().toBytes()))
+                    .concat(Argument.of(at.state().ordinal()));
+        }
+        long number = numberOf(hashed, at.place().isByPartition());
+        bookmarks.put(cursor(asked, number), at);
+        return number;
     }
 
     private static Cursor cursor(Asked asked, long number) {

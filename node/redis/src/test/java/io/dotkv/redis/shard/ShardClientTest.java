@@ -22,6 +22,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class ShardClientTest {
 
@@ -133,7 +135,8 @@ final class ShardClientTest {
     @Test
     void aCursorKeepsItsSlotsForAnyPauseAndAtAnotherNode() {
         List<String> first = new ArrayList<>();
-        String cursor = shards.scan(0, "0", first);
+        String cursor = shards.scan(0, shards.scan(0, "0", first), first);
+        assertThat(cursor).isNotEqualTo("0");
         shards.rotate();
         shards.redis.pass(Duration.ofSeconds(70));
         assertThat(shards.scanFrom(0, "0", () -> {})).containsExactlyInAnyOrderElementsOf(keysOf(1));
@@ -143,6 +146,31 @@ final class ShardClientTest {
                 .containsExactlyInAnyOrderElementsOf(keysOf(0));
         assertThat(Iterables.concat(first, shards.scanFrom(1, cursor, () -> {})))
                 .containsAll(keysOf(0));
+    }
+
+    /** As redis-py does, the client keeps the first pages of the other primaries when one fails. */
+    @ParameterizedTest
+    @ValueSource(ints = {9, 1_000})
+    void begunScansTakeOverTheSlotsOfAPrimaryThatFailsBeforeItsFirstPage(int count) {
+        List<String> found = new ArrayList<>();
+        List<String> cursors = List.of(shards.scan(0, "0", count, found), shards.scan(1, "0", count, found));
+
+        shards.stop(2);
+        shards.homes[1] = third(1).with(third(2));
+        shards.settle();
+
+        assertThat(cursors).doesNotContain("0");
+        found.addAll(shards.scanFrom(0, cursors.getFirst(), () -> {}));
+        found.addAll(shards.scanFrom(1, cursors.getLast(), () -> {}));
+        assertThat(found).containsAll(KEYS);
+    }
+
+    @Test
+    void aScanWhoseFirstPageHadAllKeysEndsAtItsSecond() {
+        List<String> found = new ArrayList<>();
+
+        assertThat(shards.scan(0, shards.scan(0, "0", 1_000, found), found)).isEqualTo("0");
+        assertThat(found).containsExactlyInAnyOrderElementsOf(keysOf(0));
     }
 
     @Test

@@ -112,8 +112,12 @@ final class SimulatedShards implements AutoCloseable {
 
     /** Adds the keys of one call, and returns the next cursor. */
     String scan(int node, String cursor, List<String> found) {
+        return scan(node, cursor, 9, found);
+    }
+
+    String scan(int node, String cursor, int count, List<String> found) {
         SessionClient client = client(node);
-        client.send("SCAN " + cursor + " COUNT 9");
+        client.send("SCAN " + cursor + " COUNT " + count);
         List<Reply> reply = ((Reply.Items) client.reply()).items();
         found.addAll(texts(reply.getLast()));
         return SessionClient.text(reply.getFirst());
