@@ -248,7 +248,7 @@ final class CursorScan {
         Bytes hashed = DatabaseKeys.nameOf(at.place().after());
         if (!at.slots().isAll()) {
             hashed = hashed.concat(Bytes.wrap(at.slots().toBytes()))
-                    .concat(Argument.of(at.state().ordinal()));
+                    .concat(Bytes.utf8(at.state().name()));
         }
         long number = numberOf(hashed, at.place().isByPartition());
         bookmarks.put(cursor(asked, number), at);
