@@ -18,7 +18,7 @@ public final class PayloadBudget implements ValueBudget {
 
     private static final int ELEMENT_OVERHEAD_BYTES = 128;
 
-    /** Decoding a value of this much takes about a second, in which its thread serves no other client. */
+    /** Bounds the time of decoding a value, in which its thread serves no other client. */
     private static final long MOST_MEMORY_BYTES = 192 << 20;
 
     private final ReplyRoom.@Nullable Hold hold;
