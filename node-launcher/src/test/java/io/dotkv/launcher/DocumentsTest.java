@@ -30,13 +30,15 @@ class DocumentsTest {
     private static final Pattern MAKE = Pattern.compile("\\bmake ([a-z][a-z-]*)");
     private static final Pattern TARGET = Pattern.compile("(?m)^([a-z][a-z -]*):");
 
-    /** Of gRPC, Lettuce and the JDK. */
+    /** Of gRPC, go-redis, Lettuce and the JDK. */
     private static final Set<String> OF_OTHERS = Set.of(
             "BadRequest",
+            "DialTimeout",
             "ErrorInfo",
             "EventSource",
             "MasterReplica",
             "OutOfMemoryError",
+            "ReadTimeout",
             "RetryInfo",
             "ServiceLoader");
 
