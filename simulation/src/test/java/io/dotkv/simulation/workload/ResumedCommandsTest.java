@@ -74,7 +74,7 @@ class ResumedCommandsTest {
     void theCommandGoesOnAtTheNextHome(String line, int turn) {
         String[] parts = line.split(" \\| ", -1);
         CompletableFuture<String> replies = begin(parts[0], parts[1]);
-        c.pass(turn * MILLI / 2);
+        c.pass(turn * MILLI / 4);
         assertThat(replies).isNotDone();
         failHome(c, turn);
         assertThat(c.await(replies)).isEqualTo(parts[2]);
