@@ -3,6 +3,7 @@ package io.dotkv.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.TreeMultiset;
@@ -21,8 +22,10 @@ import io.dotkv.replication.api.HomeCensus;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.RunCommands;
 import io.dotkv.simulation.machine.SimulatedNode;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -70,17 +73,32 @@ final class LoadedCluster implements AutoCloseable {
 
     /** Each node, as often as it receives a message of any kind during so many commands in one second. */
     Multiset<String> messagesOf(int commands) {
+        return messagesOf(inTurn(commands));
+    }
+
+    /** The same for commands in a random order, which reach each home with uneven gaps. */
+    Multiset<String> messagesOfShuffled(int commands) {
+        List<PartitionId> shuffled = inTurn(commands);
+        Collections.shuffle(shuffled, new Random(1));
+        return messagesOf(shuffled);
+    }
+
+    private Multiset<String> messagesOf(List<PartitionId> commands) {
         received.clear();
         isCounting = true;
         runForASecond(commands);
         isCounting = false;
-        return received;
+        return TreeMultiset.create(received);
+    }
+
+    private List<PartitionId> inTurn(int commands) {
+        return Lists.newArrayList(Iterables.limit(Iterables.cycle(keys.keySet()), commands));
     }
 
     /** Each partition gets a command in each second. The clients then learn the homes. */
     void runLightly(int seconds) {
         for (int second = 0; second < seconds; second++) {
-            runForASecond(keys.size());
+            runForASecond(inTurn(keys.size()));
         }
         CompletableFuture<HomeCensus> census =
                 anyNode().replication().home().census().toCompletableFuture();
@@ -89,10 +107,10 @@ final class LoadedCluster implements AutoCloseable {
         assertThat(homes).hasSameSizeAs(keys);
     }
 
-    private void runForASecond(int commands) {
-        for (PartitionId partition : Iterables.limit(Iterables.cycle(keys.keySet()), commands)) {
+    private void runForASecond(List<PartitionId> commands) {
+        for (PartitionId partition : commands) {
             send(partition);
-            world.time().runFor(World.SECOND / commands);
+            world.time().runFor(World.SECOND / commands.size());
         }
         until(World.MILLI, () -> answered == sent);
     }

@@ -42,6 +42,15 @@ class ManyHomesTest {
         });
     }
 
+    /** A command needs a call to each of two replicas, and their answers. News by themselves would double that. */
+    @Test
+    void theNewsOfCommitsTravelWithBatchesThatHaveUnevenGaps() {
+        int commands = 10 * COMMANDS_PER_NODE;
+        try (LoadedCluster cluster = new LoadedCluster(10, 256)) {
+            assertThat(cluster.messagesOfShuffled(commands).size()).isLessThan(5 * commands);
+        }
+    }
+
     private static Figures measure(int nodes) {
         int partitions = nodes <= 25 ? 256 : 1_024;
         try (LoadedCluster cluster = new LoadedCluster(nodes, partitions)) {

@@ -61,8 +61,8 @@ public final class BatchSender {
     private List<Runnable> calls = new ArrayList<>();
     private long committedNanos;
     private boolean isBusy;
-    private boolean isLooking;
     private boolean looksSoon;
+    private boolean looksLater;
 
     /** What one storage has yet to hear or to confirm. */
     private static final class News {
@@ -163,15 +163,25 @@ public final class BatchSender {
         List<Runnable> due;
         synchronized (this) {
             event.accept(port.clock().monotonicNanos());
-            if (!isLooking && !isIdle()) {
-                isLooking = true;
-                looksSoon = isBusy;
-                port.timers().run(() -> decide(this::look), isBusy ? NEWS_NANOS : IDLE_NANOS);
-            }
+            planLook();
             due = calls;
             calls = new ArrayList<>();
         }
         due.forEach(Runnable::run);
+    }
+
+    /** Under load a look follows soon, even if a later one is planned, so that news can wait for a next batch. */
+    private void planLook() {
+        if (looksSoon || isIdle()) {
+            return;
+        }
+        if (isBusy) {
+            looksSoon = true;
+            port.timers().run(() -> decide(nowNanos -> look(true, nowNanos)), NEWS_NANOS);
+        } else if (!looksLater) {
+            looksLater = true;
+            port.timers().run(() -> decide(nowNanos -> look(false, nowNanos)), IDLE_NANOS);
+        }
     }
 
     private void begin(CommandBatch batch, long nowNanos) {
@@ -381,8 +391,12 @@ public final class BatchSender {
         news.values().forEach(its -> its.committed.remove(flight.batch.id()));
     }
 
-    private void look(long nowNanos) {
-        isLooking = false;
+    private void look(boolean isSoon, long nowNanos) {
+        if (isSoon) {
+            looksSoon = false;
+        } else {
+            looksLater = false;
+        }
         isBusy &= nowNanos - committedNanos < IDLE_NANOS;
         for (BatchFlight flight : List.copyOf(flights.sequencedValues())) {
             if (nowNanos - flight.beganNanos > PATIENCE_NANOS && !mayProceed(flight, nowNanos)) {
