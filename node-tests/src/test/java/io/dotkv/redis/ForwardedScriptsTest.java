@@ -9,9 +9,11 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -41,6 +43,29 @@ final class ForwardedScriptsTest {
             assertThat(other.text("EVALSHA", sha, 1, key)).startsWith("-NOSCRIPT");
             client.call("SCRIPT", "FLUSH");
             assertThat(client.text("EVALSHA", sha, 1, key)).startsWith("-NOSCRIPT");
+        }
+    }
+
+    /** ioredis sends the text of a script once, and from then on its SHA-1, also within one pipeline. */
+    @Test
+    void aPipelineThatIntroducesItsScriptRunsAtTheHome() {
+        // The home can move during a try.
+        Until.isTrue(
+                PATIENCE,
+                "one node has run the pipelines of two",
+                () -> Stream.of(0, 1).flatMap(this::hostsOfNewScript).distinct().count() == 1);
+    }
+
+    @SuppressWarnings("deprecation") // The protocol names scripts by their SHA-1.
+    private Stream<String> hostsOfNewScript(int node) {
+        String text = "return redis.call('info', 'server'):match('run_id:%w+') -- " + UUID.randomUUID();
+        String sha = Hashing.sha1().hashString(text, StandardCharsets.UTF_8).toString();
+        try (RespClient client = nodes.client(node)) {
+            client.write("EVAL \"" + text + "\" 1 travel:new\r\n" + ("EVALSHA " + sha + " 1 travel:new\r\n").repeat(2));
+            List<String> hosts =
+                    Stream.generate(client::read).limit(3).map(String::valueOf).toList();
+            assertThat(hosts).allMatch(host -> host.startsWith("run_id:"));
+            return hosts.stream();
         }
     }
 

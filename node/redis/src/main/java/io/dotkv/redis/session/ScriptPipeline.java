@@ -30,7 +30,7 @@ public final class ScriptPipeline {
             if (command == null
                     || !command.has(CommandSpec.Flag.SCRIPT)
                     || bytes > MAX_BYTES
-                    || (!taken.isEmpty() && isFunction(request) != isFunction(taken.getFirst()))
+                    || (!taken.isEmpty() && !mayFollow(taken.getLast(), request))
                     || RequestRules.refusal(session, command, request) != null) {
                 break;
             }
@@ -51,9 +51,21 @@ public final class ScriptPipeline {
         return taken;
     }
 
-    /** A forwarded pipeline is killed as its first request is, so functions and scripts do not mix. */
+    /**
+     * A forwarded pipeline is killed as its first request is, so functions and scripts do not mix. An {@code EVALSHA}
+     * may name the script of an earlier {@code EVAL}. This node knows that script only after its run, and a pipeline
+     * with an unknown script would not be forwarded.
+     */
+    private static boolean mayFollow(Request before, Request next) {
+        return isFunction(before) == isFunction(next) && (namesSha(before) || !namesSha(next));
+    }
+
     private static boolean isFunction(Request request) {
         return request.name().startsWith("fcall");
+    }
+
+    private static boolean namesSha(Request request) {
+        return request.name().startsWith("evalsha");
     }
 
     /**
