@@ -111,6 +111,27 @@ class BeyondLimitsTest {
     }
 
     @Test
+    void aGeoSearchReturnsAndStoresAnyNumber() {
+        String padding = "v".repeat(4_000);
+        for (List<Integer> some :
+                Lists.partition(IntStream.range(0, 4_500).boxed().toList(), 500)) {
+            client.call(Stream.concat(
+                            Stream.of("GEOADD", KEY),
+                            some.stream().flatMap(at -> Stream.of(at / 100.0, 0, at + padding)))
+                    .toArray());
+        }
+
+        List<?> found = listOf(client, "GEORADIUSBYMEMBER", KEY, 0 + padding, 9_000, "km", "DESC");
+        assertThat(found.equals(IntStream.range(0, 4_500)
+                        .mapToObj(at -> at + padding)
+                        .toList()
+                        .reversed()))
+                .isTrue();
+        assertThat(client.call("GEOSEARCHSTORE", KEY, KEY, "FROMLONLAT", 0, 0, "BYRADIUS", 4_900, "km"))
+                .isEqualTo(4_406L);
+    }
+
+    @Test
     void aReplyIsLimitedOnlyByTheMemoryOfTheNode() {
         IntStream.range(0, 18).forEach(at -> client.call("HSET", KEY, at, "v".repeat(MIB)));
 

@@ -22,7 +22,7 @@ public final class Allowance {
      */
     public static final int MAX_IDS = 16_000;
 
-    // When a reply comes from another node, Reply.Failed.decode recognizes the cause TOO_LONG by the next five texts,
+    // When a reply comes from another node, Reply.Failed.decode recognizes the cause TOO_LONG by the next six texts,
     // and the command is then run in steps. So these texts must stay those of the last release.
     public static final Reply.Failed REPLY_TOO_LARGE = new Reply.Failed(
             "ERR the reply would have more than 250000 items or 16 MiB: ask for fewer elements", Reply.Cause.TOO_LONG);
@@ -41,6 +41,8 @@ public final class Allowance {
             "ERR the command would go through more than 1000000 pending entries and consumers: read them in ranges with"
                     + " XPENDING, and acknowledge them",
             Reply.Cause.TOO_LONG);
+
+    private static final String AREA_TOO_LARGE = "ERR the search would examine more than ";
 
     /** The reply of a command that was not run, because an earlier one on its key has exceeded its allowance. */
     public static final Reply POSTPONED =
@@ -72,9 +74,16 @@ public final class Allowance {
         return new Allowance(CHANGE_TOO_LARGE);
     }
 
+    /** The refusal of a geo search that may examine only so many members. */
+    public static Reply.Failed areaTooLarge(long members) {
+        return new Reply.Failed(
+                AREA_TOO_LARGE + members + " members: use a smaller area, or COUNT with ANY", Reply.Cause.TOO_LONG);
+    }
+
     static boolean isRefusal(String text) {
-        return Stream.of(CHANGE_TOO_LARGE, REPLY_TOO_LARGE, SEARCH_TOO_LONG, STRING_TOO_LONG, TOO_MANY_PENDING)
-                .anyMatch(each -> each.text().equals(text));
+        return text.startsWith(AREA_TOO_LARGE)
+                || Stream.of(CHANGE_TOO_LARGE, REPLY_TOO_LARGE, SEARCH_TOO_LONG, STRING_TOO_LONG, TOO_MANY_PENDING)
+                        .anyMatch(each -> each.text().equals(text));
     }
 
     /** Refuses a command early if {@code moreItems} further items are sure to exceed the allowance. */

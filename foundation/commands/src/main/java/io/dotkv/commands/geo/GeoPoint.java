@@ -40,7 +40,11 @@ record GeoPoint(double longitude, double latitude) {
     }
 
     static GeoPoint of(Element member) {
-        return GeoCell.finest((long) member.score()).center();
+        return ofScore(member.score());
+    }
+
+    static GeoPoint ofScore(double score) {
+        return GeoCell.finest((long) score).center();
     }
 
     long score() {
@@ -75,6 +79,12 @@ record GeoPoint(double longitude, double latitude) {
         double east = StrictMath.sin((Math.toRadians(other.longitude) - Math.toRadians(longitude)) / 2);
         double haversine = north * north + StrictMath.cos(from) * StrictMath.cos(to) * east * east;
         return 2 * EARTH_RADIUS_METERS * StrictMath.asin(Math.sqrt(Math.min(1, haversine)));
+    }
+
+    /** Rounds a distance to four decimals. */
+    static Reply replyOfDistance(double distance) {
+        return Reply.text(
+                BigDecimal.valueOf((long) Math.rint(distance * 10_000), 4).toPlainString());
     }
 
     Reply reply() {

@@ -3,7 +3,6 @@ package io.dotkv.commands.geo;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Doubles;
-import io.dotkv.commands.SlotElements;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Element;
 import java.util.ArrayDeque;
@@ -13,18 +12,28 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Parses the arguments of a geo search, in Valkey's order of checks, so that both report the same error first. */
 final class GeoQuery {
 
     /** How a command names its area. */
-    enum Syntax {
+    private enum Syntax {
         /** The first arguments are a longitude, a latitude and a radius. */
         RADIUS,
         /** The first arguments are a member and a radius. */
         MEMBER_RADIUS,
         /** Options give both the center and the shape. */
-        SEARCH
+        SEARCH;
+
+        static Syntax of(String verb) {
+            return switch (verb) {
+                case "georadius_ro", ".georadius" -> RADIUS;
+                case "georadiusbymember_ro", ".georadiusbymember" -> MEMBER_RADIUS;
+                case "geosearch", ".geosearch" -> SEARCH;
+                default -> throw new IllegalArgumentException("no geo search: " + verb);
+            };
+        }
     }
 
     /** What a reply tells beside the name of a member, in this order. */
@@ -37,28 +46,42 @@ final class GeoQuery {
     private static final GeoPoint NOWHERE = new GeoPoint(0, 0);
 
     final EnumSet<Detail> details = EnumSet.noneOf(Detail.class);
+
+    /** Whether the command stores the result under a destination key. */
+    final boolean stores;
+
     double unitMeters = 1;
     boolean storesDistances;
 
+    /** Whether the search ends as soon as it has {@link #count} matches. */
+    boolean takesAny;
+
+    @Nullable
+    Bytes centerMember;
+
     private final Deque<Bytes> rest;
-    private final SlotElements places;
+    private final boolean exists;
+    private final Function<Bytes, @Nullable Element> members;
     private final Syntax syntax;
-    private final boolean stores;
     private GeoPoint center = NOWHERE;
     private Function<GeoPoint, GeoArea> shape = at -> new GeoArea.Circle(at, 0);
     private String centerOption = "";
     private String shapeOption = "";
     private int direction;
     private long count;
-    private boolean takesAny;
 
-    /** @param stores whether the command stores the result under a destination key */
-    GeoQuery(Syntax syntax, boolean stores, List<Bytes> words, SlotElements places) {
+    /**
+     * @param verb the name of one of the searches of {@link GeoVerbs}
+     * @param exists whether the sorted set exists
+     * @param members finds a member by its name
+     */
+    GeoQuery(String verb, List<Bytes> words, boolean exists, Function<Bytes, @Nullable Element> members) {
         this.rest = new ArrayDeque<>(words);
-        this.places = places;
-        this.syntax = syntax;
-        this.stores = stores;
-        if (syntax == Syntax.MEMBER_RADIUS && !places.exists()) {
+        this.exists = exists;
+        this.members = members;
+        this.syntax = Syntax.of(verb);
+        this.stores = verb.startsWith(".");
+        if (syntax == Syntax.MEMBER_RADIUS && !exists) {
             IntStream.range(0, 3).forEach(_ -> rest.remove());
         } else if (syntax != Syntax.SEARCH) {
             center = syntax == Syntax.RADIUS ? readPoint() : readMember();
@@ -70,10 +93,29 @@ final class GeoQuery {
         check();
     }
 
-    GeoSearch search() {
-        boolean wantsNearest = direction == 0 && count > 0 && !takesAny;
-        return new GeoSearch(
-                shape.apply(center), wantsNearest ? 1 : direction, count > 0 ? count : Long.MAX_VALUE, takesAny);
+    GeoArea area() {
+        return shape.apply(center);
+    }
+
+    /**
+     * 1 for the nearest first, -1 for the farthest first, 0 for the order in which the matches are found. A search that
+     * stores needs an order only to choose among its matches.
+     */
+    int direction() {
+        if (count > 0 && !takesAny) {
+            return direction == 0 ? 1 : direction;
+        }
+        return stores ? 0 : direction;
+    }
+
+    /** The most matches of the result. */
+    long count() {
+        return count > 0 ? count : Long.MAX_VALUE;
+    }
+
+    /** With how many items each match counts against the allowance of a reply. */
+    long itemsOfMatch() {
+        return stores ? 2 : 1 + 2L * details.size();
     }
 
     private void readOption(String option) {
@@ -142,8 +184,9 @@ final class GeoQuery {
 
     private GeoPoint readMember() {
         Bytes name = rest.remove();
-        Element member = places.get(name);
-        if (member == null && places.exists()) {
+        centerMember = name;
+        Element member = members.apply(name);
+        if (member == null && exists) {
             throw new CommandException("ERR member " + Argument.shown(name) + " does not exist");
         }
         return member == null ? NOWHERE : GeoPoint.of(member);

@@ -5,7 +5,6 @@ import static io.dotkv.commands.EventClass.ZSET;
 import static io.dotkv.commands.Verb.reader;
 import static io.dotkv.commands.Verb.writer;
 
-import io.dotkv.commands.Allowance;
 import io.dotkv.commands.Argument;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.Reply;
@@ -16,10 +15,7 @@ import io.dotkv.commands.Verb;
 import io.dotkv.commands.set.ScoreVerbs;
 import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.collections.Element;
-import io.dotkv.kernel.collections.Scores;
-import java.math.BigDecimal;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.function.Function;
 
@@ -35,12 +31,12 @@ public final class GeoVerbs {
             reader("geodist", -4, GeoVerbs::distance),
             lookup("geopos", GeoPoint::reply, Reply.NIL_ARRAY),
             lookup("geohash", point -> Reply.text(point.geohash()), Reply.NIL),
-            search("georadius_ro", -6, GeoQuery.Syntax.RADIUS),
-            search("georadiusbymember_ro", -5, GeoQuery.Syntax.MEMBER_RADIUS),
-            search("geosearch", -7, GeoQuery.Syntax.SEARCH),
-            searchToStore(".georadius", -6, GeoQuery.Syntax.RADIUS),
-            searchToStore(".georadiusbymember", -5, GeoQuery.Syntax.MEMBER_RADIUS),
-            searchToStore(".geosearch", -7, GeoQuery.Syntax.SEARCH));
+            search("georadius_ro", -6),
+            search("georadiusbymember_ro", -5),
+            search("geosearch", -7),
+            search(".georadius", -6),
+            search(".georadiusbymember", -5),
+            search(".geosearch", -7));
 
     private static final List<String> ADD_OPTIONS = List.of("nx", "xx", "ch");
 
@@ -73,12 +69,7 @@ public final class GeoVerbs {
         Element to = places.get(words.get(1));
         return from == null || to == null
                 ? Reply.NIL
-                : rounded(GeoPoint.of(from).metersTo(GeoPoint.of(to)) / unitMeters);
-    }
-
-    private static Reply rounded(double distance) {
-        return Reply.text(
-                BigDecimal.valueOf((long) Math.rint(distance * 10_000), 4).toPlainString());
+                : GeoPoint.replyOfDistance(GeoPoint.of(from).metersTo(GeoPoint.of(to)) / unitMeters);
     }
 
     private static Verb lookup(String name, Function<GeoPoint, Reply> shown, Reply absent) {
@@ -93,43 +84,10 @@ public final class GeoVerbs {
         });
     }
 
-    private static Verb search(String name, int arity, GeoQuery.Syntax syntax) {
+    private static Verb search(String name, int arity) {
         return reader(name, arity, (words, slot) -> {
             SlotElements places = ScoreVerbs.sorted(slot);
-            GeoQuery query = new GeoQuery(syntax, false, words, places);
-            Collection<GeoSearch.GeoMatch> found = query.search().in(places);
-            Allowance.ofReply().expect(found.size() * (1 + 2L * query.details.size()));
-            return Reply.array(
-                    found.stream().map(match -> describe(match, query)).toList());
-        });
-    }
-
-    private static Reply describe(GeoSearch.GeoMatch match, GeoQuery query) {
-        List<Reply> parts = new ArrayList<>(List.of(Reply.of(match.member().name())));
-        for (GeoQuery.Detail detail : query.details) {
-            parts.add(
-                    switch (detail) {
-                        case DISTANCE -> rounded(match.meters() / query.unitMeters);
-                        case SCORE -> Reply.of((long) match.member().score());
-                        case COORDINATES -> GeoPoint.of(match.member()).reply();
-                    });
-        }
-        return parts.size() == 1 ? parts.getFirst() : Reply.array(parts);
-    }
-
-    private static Verb searchToStore(String name, int arity, GeoQuery.Syntax syntax) {
-        return reader(name, arity, (words, slot) -> {
-            SlotElements places = ScoreVerbs.sorted(slot);
-            GeoQuery query = new GeoQuery(syntax, true, words, places);
-            ReplyItems items = new ReplyItems();
-            for (GeoSearch.GeoMatch match : query.search().in(places)) {
-                items.add(match.member().name());
-                items.add(
-                        query.storesDistances
-                                ? Scores.encode(match.meters() / query.unitMeters)
-                                : match.member().rank());
-            }
-            return items.array();
+            return new GeoSearch(new GeoQuery(name, words, places.exists(), places::get)).in(places);
         });
     }
 }

@@ -8,9 +8,12 @@ import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.collections.Element;
 import io.dotkv.kernel.collections.Kind;
+import io.dotkv.kernel.collections.Range;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * A reply of {@link Verbs#PAGE}: some consecutive elements of a collection.
@@ -26,6 +29,14 @@ public record Page(Bytes next, long size, List<Element> elements) {
         if (isReverse) {
             words.add(Bytes.utf8("rev"));
         }
+        return new Command(Verbs.PAGE, key, words);
+    }
+
+    /** The command that reads the page at a cursor within a range that has an end. */
+    static Command in(Key key, Kind kind, Range range, Bytes cursor, int count) {
+        List<Bytes> words = new ArrayList<>(at(key, kind, cursor, count, false).arguments());
+        Collections.addAll(
+                words, Bytes.utf8("from"), range.from(), Bytes.utf8("to"), Objects.requireNonNull(range.to()));
         return new Command(Verbs.PAGE, key, words);
     }
 

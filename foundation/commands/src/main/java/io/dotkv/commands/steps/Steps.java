@@ -33,6 +33,7 @@ public abstract class Steps {
     private final PackedItems items = new PackedItems();
     private Reply.Shape shape = Reply.Shape.ARRAY;
     private long reservedBytes;
+    private boolean dropsItems;
     private @Nullable Reply reply;
 
     Steps(Command command) {
@@ -64,6 +65,12 @@ public abstract class Steps {
             case "xrange", "xrevrange" -> new StreamRangeSteps(command);
             case "smembers", "hgetall", "hkeys", "hvals" -> new ListingSteps(command);
             case "lrem", "lpos" -> new SearchSteps(command);
+            case "geosearch",
+                    "georadius_ro",
+                    "georadiusbymember_ro",
+                    ".geosearch",
+                    ".georadius",
+                    ".georadiusbymember" -> new GeoSteps(command);
             case "linsert" -> new InsertSteps(command);
             case ".xclaim" -> new ClaimSteps(command);
             case ".xpending" -> command.arguments().size() == 1 ? null : new PendingSteps(command);
@@ -119,6 +126,11 @@ public abstract class Steps {
         return items;
     }
 
+    /** Leaves the items out of the reply, for a caller that wants only the effect. A pop then takes all it asks for. */
+    public final void dropItems() {
+        dropsItems = true;
+    }
+
     public final Reply.Shape shape() {
         return shape;
     }
@@ -145,7 +157,9 @@ public abstract class Steps {
     }
 
     final void collect(Reply item) {
-        items.add(item);
+        if (!dropsItems) {
+            items.add(item);
+        }
     }
 
     /** Collects the items and the shape of a step's reply, and returns the number of elements in that reply. */

@@ -71,6 +71,9 @@ class StepsTest {
                         "srandmember",
                         "hrandfield",
                         "zrandmember",
+                        "geosearch",
+                        "georadius_ro",
+                        "georadiusbymember_ro",
                         "hsetex");
     }
 
@@ -132,6 +135,51 @@ class StepsTest {
             }
             assertThat(compare(commandOf(".xpending g - + 99"), key, 2)).isTrue();
         });
+    }
+
+    @Test
+    void theStepsOfAGeoSearchHaveItsReply() {
+        Seeds.run(10, random -> {
+            MemoryValue key = new MemoryValue();
+            for (int at = 0; at < 200; at++) {
+                run(key, commandOf("geoadd " + (random.nextInt(41) - 20) + " " + random.nextInt(20) + " m" + at));
+            }
+            for (String area : List.of(
+                    "geosearch frommember m7 byradius 900 km withdist withhash withcoord",
+                    "geosearch bypolygon 3 -20 0 20 0 0 19",
+                    ".geosearch fromlonlat 0 9 bybox 2000 900 km storedist",
+                    ".georadius 0 9 1500 km",
+                    ".georadiusbymember m7 1500 km")) {
+                for (String choice : List.of("", " desc", " count 9", " count 9 desc", " count 9 any asc")) {
+                    assertThat(compare(commandOf(area + choice), key, 1 + random.nextInt(9)))
+                            .isTrue();
+                }
+            }
+        });
+    }
+
+    @Test
+    void aGeoSearchWhoseCenterHasGoneHasTheReplyOfThatMoment() {
+        Command search = commandOf("geosearch frommember gone byradius 1 km");
+        assertThat(finish(stepsOf(search), value)).isEqualTo(Reply.array(List.of()));
+
+        run(value, commandOf("geoadd 1 1 other"));
+        assertThat(finish(stepsOf(search), value)).isEqualTo(new Reply.Failed("ERR member gone does not exist"));
+    }
+
+    @Test
+    void onlyASortedGeoSearchHoldsItsMatchesBack() {
+        run(value, commandOf("geoadd 1 1 a 1 1 b 1 1 c"));
+        Steps unsorted = stepsOf(commandOf("georadius_ro 1 1 1 km"));
+        Steps sorted = stepsOf(commandOf("georadius_ro 1 1 1 km asc"));
+        for (Steps steps : List.of(unsorted, sorted)) {
+            steps.size = 2;
+            steps.took(run(value, steps.next()));
+        }
+
+        assertThat(unsorted.items()).hasSize(2);
+        assertThat(sorted.items()).isEmpty();
+        assertThat(sorted.heldBytes()).isGreaterThan(unsorted.heldBytes());
     }
 
     @Test

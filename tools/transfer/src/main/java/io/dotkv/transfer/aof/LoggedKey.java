@@ -6,6 +6,7 @@ import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandException;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Reply;
+import io.dotkv.commands.steps.Steps;
 import io.dotkv.commands.verbs.MemoryValue;
 import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Bytes;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.random.RandomGenerator;
@@ -110,17 +112,30 @@ public final class LoggedKey {
     }
 
     private Reply runAt(long millis, String verb, List<Bytes> arguments) {
-        RandomGenerator random = ThreadLocalRandom.current();
-        Reply reply = value.run(
-                        new Command(Verbs.named(verb), ANY, arguments),
-                        millis,
-                        new CommandId(random.nextLong(), random.nextLong()),
-                        Allowance.MAX_BYTES)
-                .reply();
+        Command command = new Command(Verbs.named(verb), ANY, arguments);
+        Reply whole = runWhole(millis, command);
+        Steps steps = Reply.hasCause(whole, Reply.Cause.TOO_LONG) ? Steps.of(command, 0) : null;
+        if (steps != null && command.writes()) {
+            steps.dropItems();
+        }
+        Reply reply = steps == null ? whole : runInSteps(millis, steps);
         if (reply instanceof Reply.Failed error) {
             throw new CommandException(error);
         }
         return reply;
+    }
+
+    private Reply runInSteps(long millis, Steps steps) {
+        while (steps.reply() == null) {
+            steps.took(runWhole(millis, steps.next()));
+        }
+        return Objects.requireNonNull(steps.reply());
+    }
+
+    private Reply runWhole(long millis, Command command) {
+        RandomGenerator random = ThreadLocalRandom.current();
+        return value.run(command, millis, new CommandId(random.nextLong(), random.nextLong()), Allowance.MAX_BYTES)
+                .reply();
     }
 
     /** Fills an empty key. Without elements it stays empty. */

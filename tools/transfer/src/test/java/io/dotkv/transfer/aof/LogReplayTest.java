@@ -19,6 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LogReplayTest {
 
@@ -71,6 +73,18 @@ class LogReplayTest {
         push(50, "a");
         log("rpush large" + " v".repeat(100));
         assertThat(replay(LITTLE_BYTES, folder)).hasSize(51).contains("0 large 0" + " v".repeat(100));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ltrim large -1 -1", "lpop large 2000", "lrem large 0 VALUE"})
+    void aLongCommandIsReplayedWhole(String removal) throws IOException {
+        String value = "v".repeat(15_000);
+        for (int part = 0; part < 4; part++) {
+            log("rpush large" + (" " + value).repeat(500));
+        }
+        log("rpush large last", removal.replace("VALUE", value));
+        assertThat(replay(PLENTY_BYTES, folder).equals(List.of("0 large 0 last")))
+                .isTrue();
     }
 
     @Test
