@@ -127,6 +127,11 @@ public final class FaultyStreams implements ProgramStreams, CommandHome {
     }
 
     @Override
+    public boolean awaitsHandover(Consistency level, int database) {
+        return false;
+    }
+
+    @Override
     public long layoutVersion() {
         return 0;
     }

@@ -35,6 +35,12 @@ public interface CommandHome {
     /** Works like {@link #exists}, for stored keys of any databases that have the same region as this one. */
     boolean existsForStored(Consistency level, int database, List<Key> keys);
 
+    /**
+     * Whether all partitions of a database prefer one home, and still have different ones. While that is so, each call
+     * also makes this node go on with the handover.
+     */
+    boolean awaitsHandover(Consistency level, int database);
+
     /** Whether the commands of two databases run in the same region, and neither is changing its region. */
     boolean shareRegion(int first, int second);
 

@@ -1,16 +1,23 @@
 package io.dotkv.replication.api;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Lists;
+import io.dotkv.commands.KeyRequest;
+import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.storage.api.HomeEpoch;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
  * The epochs in which the commands of one program have run. Latches are lost in a takeover, so the program is isolated
  * only while all these epochs count. Latches also expire if the program does not renew them in time, as during a pause
  * of its node. That counts as an epoch that has ended, unless the homes tell that none has expired.
+ *
+ * <p>The operations of the program also learn here how far it has come with its latches.
  *
  * <p>Times are those of {@code Clock.elapsedNanos}. Any thread.
  */
@@ -25,6 +32,8 @@ public final class ProgramEpochs {
     private final BitSet partitions = new BitSet();
     private volatile List<Use> uses = List.of();
     private volatile boolean isBroken;
+    private volatile boolean hasReleased;
+    private volatile Set<Key> unasked = Set.of();
 
     private boolean hasLatches;
     private long renewedNanos;
@@ -99,5 +108,23 @@ public final class ProgramEpochs {
 
     public boolean isBroken() {
         return isBroken;
+    }
+
+    /** Notes the latches that an operation of the program will ask for only after its present call. */
+    public void asksLater(List<? extends KeyRequest> latches) {
+        unasked = latches.isEmpty() ? Set.of() : ImmutableSet.copyOf(Lists.transform(latches, KeyRequest::key));
+    }
+
+    public boolean asksLaterFor(Key latch) {
+        return unasked.contains(latch);
+    }
+
+    /** Notes that the program has released its latches, so that an operation under way acquires no further ones. */
+    public void released() {
+        hasReleased = true;
+    }
+
+    public boolean hasReleased() {
+        return hasReleased;
     }
 }

@@ -7,10 +7,12 @@ import io.dotkv.commands.KeyRequest;
 import io.dotkv.commands.LatchRequest;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.verbs.PartitionFlush;
+import io.dotkv.kernel.Bytes;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.NodeId;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.ProgramEpochs;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.api.StagedWrites;
@@ -63,6 +65,9 @@ final class CommandCoordination {
 
     static final Result<Executed> NO_FLUSH =
             new Result.Done<>(new Executed(PartitionFlush.DECLINED, Executed.Effect.NONE, 0));
+
+    private static final Result<Executed> NOT_HELD =
+            new Result.Done<>(new Executed(Reply.of(Bytes.EMPTY), Executed.Effect.NONE, 0));
 
     private static final String NO_ANSWER = "no answer";
     private static final String NO_HOME = "its replicas have not agreed on a home that this node reaches";
@@ -372,6 +377,8 @@ final class CommandCoordination {
         if (followsLong(command)) {
             postponeNext();
             return null;
+        } else if (command instanceof LatchRequest latch && endsWithoutCall(latch)) {
+            return null;
         }
         PartitionId partition = targets.partitionOf(command.key());
         Failure tooFew = targets.tooFew(partition, command);
@@ -441,6 +448,25 @@ final class CommandCoordination {
     /** Writes that may have run in a call without an epoch are settled one by one, like any others. */
     private boolean mustBeWhole() {
         return sequence.operation().isWhole() && results.isEmpty() && route.doubtful() == 0;
+    }
+
+    /**
+     * Ends a latch request that is of no use to its program. One that has given way would only keep others waiting with
+     * further latches. And one that waits at a home has nothing to renew at the later homes.
+     */
+    private boolean endsWithoutCall(LatchRequest latch) {
+        ProgramEpochs program = sequence.operation().epochs();
+        if (program != null && latch.action() == LatchRequest.Action.ACQUIRE && program.hasReleased()) {
+            trouble = "its program has released its latches";
+            fail(notDone(), 0);
+            return true;
+        } else if (program != null
+                && latch.action() == LatchRequest.Action.RENEW
+                && program.asksLaterFor(latch.key())) {
+            results.add(NOT_HELD);
+            return true;
+        }
+        return false;
     }
 
     private boolean followsLong(KeyRequest command) {
@@ -585,6 +611,10 @@ final class CommandCoordination {
 
     private CommandEffect.Execute execute(NodeId node, int count, boolean hasAsked, HomeEpoch epoch) {
         sent = count;
+        ProgramEpochs program = sequence.operation().epochs();
+        if (program != null && LatchRequest.is(LatchRequest.Action.ACQUIRE, commands.get(results.size()))) {
+            program.asksLater(commands.subList(results.size() + count, commands.size()));
+        }
         trouble = trouble.equals(NO_HOME) ? NO_ANSWER : trouble;
         boolean isBatched = !epoch.isNone();
         Retries retries =

@@ -4,6 +4,7 @@ import com.google.common.collect.Iterables;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.KeyRequest;
+import io.dotkv.commands.LatchRequest;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.MemoryAccount;
 import io.dotkv.kernel.NodeId;
@@ -170,8 +171,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
             case CommandEffect.Execute call -> executeIfIsolated(call);
             case CommandEffect.AwaitHome _
             when result.isCancelled() -> ended(() -> coordination.notSent(FailureMessages::expired));
-            case CommandEffect.AwaitHome(PartitionId partition) ->
-                targets.homes().await(partition, this::resume);
+            case CommandEffect.AwaitHome(PartitionId partition) -> awaitHome(partition);
             case CommandEffect.SupplyHome supply -> supply(supply);
             case CommandEffect.AwaitRoom(long bytes) -> awaitRoom(bytes);
             case CommandEffect.CatchUp call -> catchUp(call);
@@ -182,6 +182,18 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
 
             case CommandEffect.Answer(List<Result<Executed>> results) -> answer(results);
         }
+    }
+
+    /** The homes of all latches are polled together, because a program holds its first ones during later polls. */
+    private void awaitHome(PartitionId partition) {
+        TopologyTargets present = targets;
+        if (!present.hasCommonHome() && operation.requests().getFirst() instanceof LatchRequest) {
+            operation.requests().stream()
+                    .map(latch -> present.partitionOf(latch.key()))
+                    .filter(present::hasEpochs)
+                    .forEach(present::homeOf);
+        }
+        present.homes().await(partition, this::resume);
     }
 
     private void answer(List<Result<Executed>> results) {

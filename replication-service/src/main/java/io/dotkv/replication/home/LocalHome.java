@@ -28,12 +28,14 @@ import io.dotkv.replication.route.Topology;
 import io.dotkv.storage.api.Partitioning;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -120,6 +122,26 @@ public final class LocalHome implements CommandHome, HomeReports {
     @Override
     public boolean exists(Consistency level, int database, List<Bytes> keys) {
         return existsForStored(level, database, stored(database, keys));
+    }
+
+    @Override
+    public boolean awaitsHandover(Consistency level, int database) {
+        Topology under = topology.get();
+        if (under == null
+                || router.farTopologyOf(database) != null
+                || under.homeOrder(level).isEmpty()
+                || !under.hasEpochs(FIRST, level)) {
+            return false;
+        }
+        long known = IntStream.range(0, under.partitioning().partitions())
+                .mapToObj(number -> homes.known(under, new PartitionId(number)))
+                .filter(Objects::nonNull)
+                .distinct()
+                .count();
+        if (known > 1) {
+            homes.refresh(FIRST);
+        }
+        return known > 1;
     }
 
     @Override

@@ -8,6 +8,8 @@ import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Executed;
 import io.dotkv.commands.KeyRequest;
+import io.dotkv.commands.LatchRequest;
+import io.dotkv.commands.LatchRequest.Action;
 import io.dotkv.commands.Reply;
 import io.dotkv.commands.verbs.Verbs;
 import io.dotkv.kernel.Actor;
@@ -21,6 +23,7 @@ import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.VersionVector;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.Failure;
+import io.dotkv.replication.api.ProgramEpochs;
 import io.dotkv.replication.api.Result;
 import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.api.StagedWrites;
@@ -242,6 +245,39 @@ class CommandCoordinationTest {
 
         assertThat(run.proceed(targets, 0)).containsExactly(call);
         assertThat(endings(run.executed(call, LOST, 0))).isEqualTo("Unknown");
+    }
+
+    @Test
+    void aProgramThatHasReleasedItsLatchesAcquiresNoFurtherOnes() {
+        ProgramEpochs program = new ProgramEpochs();
+        CommandCoordination run = onLatches(program, Action.ACQUIRE, "a", "b", "c");
+        assertThat(run.proceed(targets, 0)).containsExactly(call(A, 0, 1));
+        program.released();
+
+        assertThat(endings(run.executed(call(A, 0, 1), done(READ), 0))).isEqualTo("Done NotApplied NotApplied");
+        assertThat(onLatches(program, Action.RELEASE, "a").proceed(targets, 0)).containsExactly(call(A, 0, 1));
+    }
+
+    @Test
+    void aWaitingProgramRenewsOnlyTheLatchesThatItHasAskedFor() {
+        ProgramEpochs program = new ProgramEpochs();
+        CommandCoordination run = onLatches(program, Action.ACQUIRE, "a", "b");
+        run.proceed(targets, 0);
+
+        assertThat(onLatches(program, Action.RENEW, "a").proceed(targets, 0)).containsExactly(call(A, 0, 1));
+        assertThat(endings(onLatches(program, Action.RENEW, "b").proceed(targets, 0)))
+                .isEqualTo("Done");
+        assertThat(run.executed(call(A, 0, 1), done(READ), 0)).containsExactly(call(B, 1, 1));
+        assertThat(onLatches(program, Action.RENEW, "b").proceed(targets, 0)).containsExactly(call(B, 0, 1));
+    }
+
+    private CommandCoordination onLatches(ProgramEpochs program, Action action, String... keys) {
+        List<LatchRequest> latches = Stream.of(keys)
+                .map(key -> new LatchRequest(action, LatchRequest.Target.KEY, Key.of(key), Bytes.EMPTY))
+                .toList();
+        RunCommands operation =
+                new RunCommands(latches, Consistency.QUORUM, ID, 1, 0, null, false, false, DEADLINE, program, true);
+        return new CommandCoordination(new CommandSequence(operation, keys.length), targets, 0);
     }
 
     private CommandCoordination lostAtA(String line) {

@@ -34,6 +34,9 @@ final class AvailableDatabase implements Database {
     /** The pause of a program that waits until all its partitions have been handed to their common home. */
     private static final long BETWEEN_HOMES_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
 
+    /** Such a program keeps this many of its runs, because it may meet a deadlock afterwards. */
+    private static final int RUNS_AFTER_HANDOVER = 4;
+
     private final Databases databases;
     private final int number;
     private final DeadlockHistory deadlocks = new DeadlockHistory();
@@ -62,7 +65,7 @@ final class AvailableDatabase implements Database {
     @Override
     public CompletionStage<Reply> run(Requester caller, Scope scope, KeyProgram program) {
         ScopedProgram scoped = new ScopedProgram(scope, program);
-        return batches(caller, scope)
+        return queues(caller, scope)
                 ? enqueue(caller, List.of(scoped)).thenApply(List::getFirst)
                 : runAlone(caller, scoped);
     }
@@ -96,6 +99,15 @@ final class AvailableDatabase implements Database {
 
     @Override
     public boolean batches(Requester caller, Scope scope) {
+        return queues(caller, scope) && hasHome(scope);
+    }
+
+    boolean hasHome(Scope scope) {
+        return pathOf(scope).hasHome();
+    }
+
+    /** Whether a program waits in the {@link ProgramQueue} while an earlier one of this node names any of its keys. */
+    private boolean queues(Requester caller, Scope scope) {
         if ((scope.form() != Scope.Form.SCRIPT && scope.form() != Scope.Form.PLAIN_TRANSACTION)
                 || scope.keys().isEmpty()
                 || !scope.writes()
@@ -104,9 +116,7 @@ final class AvailableDatabase implements Database {
                 || caller.needsOwnCommits()) {
             return false;
         }
-        ProgramPath path = pathOf(scope);
-        return path.hasHome()
-                && !path.takesCommonLatch(deadlocks, nowNanos())
+        return !pathOf(scope).takesCommonLatch(deadlocks, nowNanos())
                 && Iterables.all(scope.keys(), key -> caller.has(Access.Role.WRITE, number, key));
     }
 
@@ -129,6 +139,10 @@ final class AvailableDatabase implements Database {
         ProgramPath path =
                 pathOf(new Scope(all.stream().map(QueuedPrograms::anyKey).toList(), false, true).ofScript(Bytes.EMPTY));
         return path.hasHome() ? new LatchedRun(databases, number, all.getFirst().caller(), path, deadlocks) : null;
+    }
+
+    long timeoutNanos() {
+        return databases.settings().timeoutNanos();
     }
 
     long nowNanos() {
@@ -207,15 +221,26 @@ final class AvailableDatabase implements Database {
             ProgramPath next = path.hasHome() ? pathOf(path.scope()) : path;
             SortedMap<Bytes, Bytes> more = new TreeMap<>(groups);
             run.keys().forEach(key -> more.putIfAbsent(Scope.groupOf(key.bytes()), key.bytes()));
-            // The pauses grow, so that the runs outlast a handover that takes several tries.
-            return pause(isBetweenHomes ? BETWEEN_HOMES_NANOS * (1 + (MAX_RUNS - runsLeft) / 6) : 0, caller)
-                    .thenCompose(_ -> runLatched(
-                            caller,
-                            next,
-                            more.size() > ProgramPath.MAX_LATCHED_GROUPS ? groups : more,
-                            program,
-                            runsLeft - 1));
+            return pause(isBetweenHomes ? pauseNanos(runsLeft) : 0, caller)
+                    .thenCompose(_ -> awaitHandover(caller, runsLeft - 1))
+                    .thenCompose(left -> runLatched(
+                            caller, next, more.size() > ProgramPath.MAX_LATCHED_GROUPS ? groups : more, program, left));
         });
+    }
+
+    /**
+     * Pauses in place of runs while the partitions are on their way to a common home. The latches of those runs would
+     * keep the former homes from handing over. Gives the number of runs that are left.
+     */
+    private CompletionStage<Integer> awaitHandover(Requester caller, int runsLeft) {
+        return runsLeft > RUNS_AFTER_HANDOVER && databases.awaitsHandover(number)
+                ? pause(pauseNanos(runsLeft), caller).thenCompose(_ -> awaitHandover(caller, runsLeft - 1))
+                : CompletableFuture.completedFuture(runsLeft);
+    }
+
+    /** The pauses grow, so that the runs outlast a handover that takes several tries. */
+    private static long pauseNanos(int runsLeft) {
+        return BETWEEN_HOMES_NANOS * (1 + (MAX_RUNS - runsLeft) / 6);
     }
 
     private static Function<LatchedRun, KeyProgram> limitingSpills(Function<LatchedRun, KeyProgram> program) {

@@ -169,6 +169,11 @@ public final class Databases {
         return known == null ? null : known.partitioning().orElse(null);
     }
 
+    boolean awaitsHandover(int database) {
+        CommandHome known = home;
+        return known != null && known.awaitsHandover(settings.level(), database);
+    }
+
     long layoutVersion() {
         CommandHome known = home;
         return known == null ? 0 : known.layoutVersion();

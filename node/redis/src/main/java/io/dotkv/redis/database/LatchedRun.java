@@ -347,6 +347,9 @@ final class LatchedRun {
         List<ProgramEffect> effects;
         synchronized (this) {
             effects = event.apply(nowNanos);
+            if (run.hasReleased()) {
+                epochs.released();
+            }
             setAlarm(nowNanos);
         }
         for (int at = 0; at < effects.size(); at++) {

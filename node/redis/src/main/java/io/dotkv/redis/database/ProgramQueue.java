@@ -11,10 +11,15 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Collects the scripts and transactions that would wait for the latches of a running {@link SharedRun}, so that they
- * form the next one. The queue isolates nothing: only latches do. Any thread.
+ * form the next one. Programs with several homes share no run, and leave the queue one by one. So the homes have only
+ * one waiting program of each node for a key, with its renewals and probes. The queue isolates nothing: only latches
+ * do. Any thread.
  */
 final class ProgramQueue {
-    /** After this time a program stops waiting here, and waits for its latches, which has a deadline. */
+    /**
+     * After this time a program stops waiting here, and waits for its latches, which has a deadline. One with several
+     * homes has the time of a command instead, because each program before it needs several round trips.
+     */
     private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final AvailableDatabase database;
@@ -57,8 +62,13 @@ final class ProgramQueue {
 
     private Waiting waitIn(Line line, QueuedPrograms programs) {
         Waiting waiting = new Waiting(programs);
-        waiting.patience = programs.caller().scheduler().schedule(() -> leave(line, waiting), PATIENCE_NANOS);
+        long nanos = hasHome(programs) ? PATIENCE_NANOS : database.timeoutNanos();
+        waiting.patience = programs.caller().scheduler().schedule(() -> leave(line, waiting), nanos);
         return waiting;
+    }
+
+    private boolean hasHome(QueuedPrograms programs) {
+        return database.hasHome(programs.programs().getFirst().scope());
     }
 
     private synchronized void leave(Line line, Waiting impatient) {
@@ -96,7 +106,11 @@ final class ProgramQueue {
             programs += next.programs.programs().size();
         } while (!from.waiting.isEmpty()
                 && programs < Database.MAX_SCRIPTS
-                && first.caller().hasUserOf(from.waiting.getFirst().programs.caller()));
+                && mayShareRun(first, from.waiting.getFirst().programs));
         first.caller().scheduler().execute(() -> run(behind, members));
+    }
+
+    private boolean mayShareRun(QueuedPrograms first, QueuedPrograms next) {
+        return first.caller().hasUserOf(next.caller()) && hasHome(first) && hasHome(next);
     }
 }

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Consecutive programs of one client, whose keys have one home.
+ * A program of one client, or consecutive ones whose keys have one home.
  *
  * @param groups one key of each group that the programs name, by the name of the group
  * @param replies gets those of the first programs, at least one, on any thread. The other programs have had no effect

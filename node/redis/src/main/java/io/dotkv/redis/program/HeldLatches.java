@@ -209,6 +209,10 @@ final class HeldLatches {
         return hasGivenWay;
     }
 
+    boolean areReleased() {
+        return whyReleased != null;
+    }
+
     List<Key> keys() {
         return List.copyOf(keys);
     }
@@ -222,7 +226,7 @@ final class HeldLatches {
     List<ProgramEffect> release(Reply.Failed why) {
         whyReleased = Objects.requireNonNullElse(whyReleased, why);
         limitNanos = NEVER;
-        tickNanos = isWaiting ? tickNanos : NEVER;
+        tickNanos = awaitsCommands() ? tickNanos : NEVER;
         isProbeDue = false;
         isReleaseDue = underWay != Maintenance.NONE;
         return isReleaseDue || groups.size() + keys.size() == 0
@@ -245,14 +249,12 @@ final class HeldLatches {
         tickNanos = NEVER;
         boolean hasWaitedLong = groups.size() + keys.size() > 1 && waitedTicks++ > 0 && isWaiting;
         if (whyReleased != null) {
-            // Release again, because the step that is still under way may acquire further latches.
+            // Release again, because the commands that are still under way may latch further keys.
             return maintain(Maintenance.PLAIN, onAll(Action.RELEASE, Bytes.EMPTY));
         } else if (hasWaitedLong && untakenGroups > 1 && facts.hasOldLayout()) {
             // Later programs acquire their latches in another order, and each of them could deadlock with this one.
             hasGivenWay = true;
-            List<ProgramEffect> release = release(GAVE_WAY);
-            tickLater(nowNanos);
-            return release;
+            return release(GAVE_WAY);
         }
         isProbeDue =
                 hasWaitedLong && (isPatient() || waitedTicks <= TICKS_OF_PROBE || waitedTicks % TICKS_OF_PROBE == 0);
@@ -284,9 +286,14 @@ final class HeldLatches {
     }
 
     private void tickLater(long nowNanos) {
-        if (whyReleased == null || isWaiting) {
+        if (whyReleased == null || awaitsCommands()) {
             tickNanos = nowNanos + (isPatient() ? PATIENT_TICK_NANOS : TICK_NANOS);
         }
+    }
+
+    /** Commands go on after a release, whereas the acquiring of groups then ends with its present call. */
+    private boolean awaitsCommands() {
+        return isWaiting && untakenGroups == 0;
     }
 
     private boolean isPatient() {

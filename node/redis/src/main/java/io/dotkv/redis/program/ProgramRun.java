@@ -579,6 +579,11 @@ public final class ProgramRun {
         return hasLeftItsHome || needsOwnRun || latches.hasGivenWay() || wasGivenUp();
     }
 
+    /** Whether the run has released its latches. The caller must then stop the acquiring of further ones. */
+    public boolean hasReleased() {
+        return latches.areReleased();
+    }
+
     /** Whether the run has given way because a node with its writes could not run its next command. */
     public boolean wasGivenUp() {
         return !hasCommitted && hasLostWrites();

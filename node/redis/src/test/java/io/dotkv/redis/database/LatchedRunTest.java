@@ -2,6 +2,7 @@ package io.dotkv.redis.database;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.reflect.Reflection;
 import io.dotkv.bus.PeerBookmarks;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.Executed;
@@ -24,6 +25,7 @@ import io.dotkv.redis.session.Session;
 import io.dotkv.redis.session.Sessions;
 import io.dotkv.replication.api.Access;
 import io.dotkv.replication.api.ClientApi;
+import io.dotkv.replication.api.CommandHome;
 import io.dotkv.replication.api.Consistency;
 import io.dotkv.replication.api.KeyList;
 import io.dotkv.replication.api.KeyPlace;
@@ -36,7 +38,9 @@ import io.dotkv.replication.api.RunCommands;
 import io.dotkv.replication.api.ScanPage;
 import io.dotkv.storage.api.FewKeys;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -55,6 +59,9 @@ class LatchedRunTest {
     private static final ScanPage ENDLESS = new ScanPage(
             new KeyList(List.of(new KeyList.ListedKey(KEY.bytes(), Set.of())), 0, new KeyPlace(KEY.bytes(), true)));
 
+    private static final Result<Executed> DONE = new Result.Done<>(new Executed(Reply.OK, Executed.Effect.NONE, 0));
+
+    private final CompletableFuture<Void> keysFreed = new CompletableFuture<>();
     private final SimulatedTime time = new SimulatedTime(1);
     private final List<String> verbs = new ArrayList<>();
     private final CompletableFuture<Void> computed = new CompletableFuture<>();
@@ -66,6 +73,8 @@ class LatchedRunTest {
             Databases.Listeners.NONE);
 
     private boolean areKeysTaken;
+    private boolean awaitsHandover;
+    private long layoutVersion;
 
     private final class RecordingApi implements ClientApi {
 
@@ -86,11 +95,10 @@ class LatchedRunTest {
                             ? latch.action().name()
                             : ((Command) request).verb().name()));
             if (areKeysTaken && verbs.getLast().equals("ACQUIRE")) {
-                return new CompletableFuture<>();
+                areKeysTaken = false;
+                return keysFreed.thenCompose(_ -> Result.done((R) List.of(DONE)));
             }
-            return Result.done((R) commands.stream()
-                    .map(_ -> new Result.Done<>(new Executed(Reply.OK, Executed.Effect.NONE, 0)))
-                    .toList());
+            return Result.done((R) Collections.nCopies(commands.size(), DONE));
         }
     }
 
@@ -201,5 +209,31 @@ class LatchedRunTest {
         time.runFor(TimeUnit.SECONDS.toNanos(1));
 
         assertThat(verbs).filteredOn("RENEW"::equals).hasSize(4);
+    }
+
+    @Test
+    void aProgramThatHasGivenWayTakesNoLatchWhileThePartitionsAreHandedOver() {
+        databases.home(Reflection.newProxy(CommandHome.class, (_, method, _) -> switch (method.getName()) {
+            case "awaitsHandover" -> awaitsHandover;
+            case "layoutVersion" -> layoutVersion;
+            case "partitioning" -> Optional.empty();
+            default -> true;
+        }));
+        areKeysTaken = true;
+        computed.complete(null);
+        CompletableFuture<Reply> reply = computeThenRead(true, OWN, KEY.bytes());
+        layoutVersion++;
+        awaitsHandover = true;
+        time.runFor(TimeUnit.SECONDS.toNanos(1));
+        assertThat(verbs).endsWith("RELEASE");
+
+        verbs.clear();
+        keysFreed.complete(null);
+        time.runFor(TimeUnit.SECONDS.toNanos(5));
+        assertThat(verbs).containsOnly("RELEASE");
+
+        awaitsHandover = false;
+        time.runFor(TimeUnit.SECONDS.toNanos(1));
+        assertThat(reply).isCompletedWithValue(Reply.OK);
     }
 }

@@ -202,6 +202,18 @@ class ProgramRunTest {
     }
 
     @Test
+    void aProgramThatGivesWayWhileItAcquiresSendsNothingUntilItsCallHasEnded() {
+        begin("a", "b");
+        assertThat(pass(420)).containsExactly("maintain RENEW a, RENEW b");
+        assertThat(ownNoteReturns()).containsExactly("release RELEASE b, RELEASE a");
+
+        assertThat(run.hasReleased()).isTrue();
+        assertThat(pass(1_000)).isEmpty();
+        assertThat(read(LATCHED)).containsExactly("fail TRYAGAIN");
+        assertThat(finish(LOST)).containsExactly("release RELEASE b, RELEASE a", "fail TRYAGAIN");
+    }
+
+    @Test
     void aDeadlockAfterACommitEndsTheScript() {
         latch("a");
         call("incr a");
