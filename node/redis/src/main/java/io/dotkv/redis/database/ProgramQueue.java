@@ -8,6 +8,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the scripts and transactions that would wait for the latches of a running {@link SharedRun}, so that they
@@ -33,10 +35,14 @@ final class ProgramQueue {
 
     private static final class Waiting {
         final QueuedPrograms programs;
+        final boolean hadHome;
+        Line line;
         Scheduler.Cancellable patience = () -> {};
 
-        Waiting(QueuedPrograms programs) {
+        Waiting(QueuedPrograms programs, boolean hadHome, Line line) {
             this.programs = programs;
+            this.hadHome = hadHome;
+            this.line = line;
         }
     }
 
@@ -48,22 +54,30 @@ final class ProgramQueue {
     void add(QueuedPrograms programs) {
         Line line = new Line();
         synchronized (this) {
-            for (Bytes group : programs.groups().sequencedKeySet()) {
-                Line busy = lines.get(group);
-                if (busy != null) {
-                    busy.waiting.addLast(waitIn(busy, programs));
-                    return;
-                }
+            Line busy = lineOf(programs);
+            if (busy != null) {
+                busy.waiting.addLast(waitIn(busy, programs));
+                return;
             }
             occupy(line, programs);
         }
         run(line, List.of(programs));
     }
 
+    private @Nullable Line lineOf(QueuedPrograms programs) {
+        for (Bytes group : programs.groups().sequencedKeySet()) {
+            Line busy = lines.get(group);
+            if (busy != null) {
+                return busy;
+            }
+        }
+        return null;
+    }
+
     private Waiting waitIn(Line line, QueuedPrograms programs) {
-        Waiting waiting = new Waiting(programs);
-        long nanos = hasHome(programs) ? PATIENCE_NANOS : database.timeoutNanos();
-        waiting.patience = programs.caller().scheduler().schedule(() -> leave(line, waiting), nanos);
+        Waiting waiting = new Waiting(programs, hasHome(programs), line);
+        long nanos = waiting.hadHome ? PATIENCE_NANOS : database.timeoutNanos();
+        waiting.patience = programs.caller().scheduler().schedule(() -> leave(waiting), nanos);
         return waiting;
     }
 
@@ -71,10 +85,20 @@ final class ProgramQueue {
         return database.hasHome(programs.programs().getFirst().scope());
     }
 
-    private synchronized void leave(Line line, Waiting impatient) {
+    /** The earlier programs leave with it, except for those with several homes. */
+    private synchronized void leave(Waiting impatient) {
+        Line line = impatient.line;
+        List<Waiting> staying = take(line, each -> !each.hadHome && !each.equals(impatient));
         while (line.waiting.contains(impatient)) {
             beginNext(line, new Line());
         }
+        staying.reversed().forEach(line.waiting::addFirst);
+    }
+
+    private static List<Waiting> take(Line line, Predicate<Waiting> test) {
+        List<Waiting> taken = line.waiting.stream().filter(test).toList();
+        line.waiting.removeIf(test);
+        return taken;
     }
 
     private void occupy(Line line, QueuedPrograms programs) {
@@ -90,6 +114,18 @@ final class ProgramQueue {
         notBegun.reversed().forEach(each -> line.waiting.addFirst(waitIn(line, each)));
         if (!line.waiting.isEmpty()) {
             beginNext(line, line);
+            take(line, each -> !each.hadHome && !line.equals(lineOf(each.programs)))
+                    .forEach(this::requeue);
+        }
+    }
+
+    /** A program that names no key of the run before it waits behind another run, or begins. */
+    private void requeue(Waiting waiting) {
+        Line busy = lineOf(waiting.programs);
+        waiting.line = busy == null ? new Line() : busy;
+        waiting.line.waiting.addLast(waiting);
+        if (busy == null) {
+            beginNext(waiting.line, waiting.line);
         }
     }
 
