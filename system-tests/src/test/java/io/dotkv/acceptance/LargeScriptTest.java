@@ -11,12 +11,12 @@ import org.junit.jupiter.api.Test;
 @Tag("acceptance")
 @Nodes(3)
 final class LargeScriptTest {
-    /** The writes count as more than 16 MiB. The reads at the end leave time for the kill. */
+    /** The writes count as more than 16 MiB. At n1 the script then reads until it is killed. */
     private static final String SCRIPT = """
             local run = redis.call('INCR', KEYS[1])
-            for at = 1, 300 do redis.call('HSET', KEYS[2], at, string.rep('x', 40000)) end
-            redis.call('EXISTS', 'spilled')
-            for at = 1, 5000 do redis.call('HLEN', KEYS[2]) end
+            local value = string.rep('x', 40000)
+            for at = 1, 300 do redis.call('HSET', KEYS[2], at, value) end
+            while redis.call('INFO', 'server'):find('dotkv_node:n1') do redis.call('EXISTS', 'spilled') end
             return run
             """;
 
