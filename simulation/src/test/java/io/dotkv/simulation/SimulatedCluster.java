@@ -217,7 +217,12 @@ public final class SimulatedCluster implements AutoCloseable {
 
     /** Each founder is a replica of all partitions, and messages are as slow as on an overloaded machine. */
     public static SimulatedCluster overloaded(Setup setup, long seed) {
-        return new SimulatedCluster(setup, setup.profile(2 * PARTITIONS, setup.nodes, 40 * MILLI), seed);
+        return overloaded(setup, 40 * MILLI, seed);
+    }
+
+    /** @param slowestNanos the longest time that a message takes */
+    public static SimulatedCluster overloaded(Setup setup, long slowestNanos, long seed) {
+        return new SimulatedCluster(setup, setup.profile(2 * PARTITIONS, setup.nodes, slowestNanos), seed);
     }
 
     public static SimulatedCluster ofRegions(String counts) {

@@ -48,7 +48,7 @@ import java.util.stream.Stream;
  * <p>On the scheduler of the layer.
  */
 final class BatchRecovery {
-    /** A recovery begins again if it finds a higher term, a newer fence, or a batch with further partitions. */
+    /** A recovery begins again for a newer fence or a batch with further partitions, and a home's for a higher term. */
     private static final int MAX_BEGINNINGS = 8;
 
     /**
@@ -77,6 +77,7 @@ final class BatchRecovery {
     private Term term = Term.NONE;
     private int beginnings;
     private boolean isExtended;
+    private boolean givesWay;
     private boolean leavesBatches;
 
     /**
@@ -113,6 +114,11 @@ final class BatchRecovery {
         return leavesBatches;
     }
 
+    /** Fails at its next step if it has any of these partitions. */
+    void giveWayIn(Set<PartitionId> partitions) {
+        givesWay |= !Collections.disjoint(electorates.keySet(), partitions);
+    }
+
     private void include(Set<PartitionId> partitions) {
         partitions.forEach(
                 partition -> electorates.put(partition, calls.electorates().of(partition)));
@@ -125,7 +131,10 @@ final class BatchRecovery {
     /** Completes with whether the recovery has succeeded. */
     CompletionStage<Boolean> run() {
         BatchQuorum quorum = new BatchQuorum(electorates.values());
-        if (own == 0 || ++beginnings > MAX_BEGINNINGS || !quorum.isReachedBy(calls.electorates()::responds)) {
+        if (own == 0
+                || givesWay
+                || ++beginnings > MAX_BEGINNINGS
+                || !quorum.isReachedBy(calls.electorates()::responds)) {
             return FAILED;
         }
         term = new Term(counterAbove.applyAsLong(highest().counter()), own);
@@ -188,6 +197,10 @@ final class BatchRecovery {
     private CompletionStage<Boolean> prepared(SortedMap<Integer, BatchCall.Prepared> answers) {
         promises = answers;
         if (!suffice(answers)) {
+            return FAILED;
+        } else if (givesWay || (opening.isEmpty() && highest().isAfter(term))) {
+            // The later term may end the batches. If it does not, the next recovery begins above it.
+            var _ = counterAbove.applyAsLong(highest().counter());
             return FAILED;
         }
         RecoveryPlan plan = RecoveryPlan.of(electorates, answers, isWanted);
@@ -282,9 +295,14 @@ final class BatchRecovery {
         List<BatchId> awaited =
                 plan.kept().stream().filter(id -> !hasSegments(id)).toList();
         Predicate<Map<Integer, BatchCall.Ack>> suffice = acks -> areStable(awaited, acks);
-        return calls.ask(accepted.keySet(), member -> calls.call(member, call), suffice)
+        // A replica lacks a kept batch if it has meanwhile heard that it is stable.
+        Predicate<Map<Integer, BatchCall.Ack>> cannotSuffice = acks -> !haveEnough(Maps.filterKeys(
+                accepted,
+                member ->
+                        !acks.containsKey(member) || acks.get(member).applied().containsAll(awaited)));
+        return calls.ask(accepted.keySet(), member -> calls.call(member, call), suffice.or(cannotSuffice))
                 .thenCompose(acks -> {
-                    if (!suffice.test(acks)) {
+                    if (givesWay || !suffice.test(acks)) {
                         return FAILED;
                     }
                     List<BatchId> stable = plan.kept().stream()

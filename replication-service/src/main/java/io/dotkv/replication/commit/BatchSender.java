@@ -313,15 +313,15 @@ public final class BatchSender {
                             flight.batch.header().partitions().first(), nowNanos + CALL_NANOS)),
                     _ -> {}));
         }
-        if (lacksRoom || cause == Refusal.Cause.EPOCH_ENDED) {
-            if (flight.phase == Phase.PROPOSED) {
-                giveUp(flight);
-                forgetOutbid(nowNanos);
-                if (!lacksRoom) {
-                    outbidNanos.put(flight.batch.id(), nowNanos);
-                }
+        if ((lacksRoom || cause == Refusal.Cause.EPOCH_ENDED) && flight.phase == Phase.PROPOSED) {
+            giveUp(flight);
+            forgetOutbid(nowNanos);
+            if (!lacksRoom) {
+                outbidNanos.put(flight.batch.id(), nowNanos);
             }
-            calls.add(() -> recoveries.refused(flight.batch.header()));
+        }
+        if (lacksRoom) {
+            calls.add(() -> recoveries.foundNoRoom(flight.batch.header()));
         }
     }
 

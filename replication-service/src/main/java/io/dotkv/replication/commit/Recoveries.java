@@ -42,7 +42,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Begins a {@link BatchRecovery} when the own storage has become a home, or holds a batch whose home does not end it.
+ * Begins a {@link BatchRecovery} when the own storage has become a home, or holds a batch that neither its home nor a
+ * {@link BatchInquiry} ends.
  * Any node may recover at any time without harm, so the times here only decide how soon that happens.
  *
  * <p>Any thread, and {@link #tick} on the scheduler of the layer.
@@ -54,6 +55,8 @@ final class Recoveries {
 
     private static final long OVERDUE_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
+    /** A home raises its term by so much, that it is above the further beginnings of a rival. */
+    private static final long HOME_STEP = 16;
     /** So many recoveries in a row have to fail before the log tells of it. */
     private static final int MANY_FAILURES = 50;
 
@@ -62,7 +65,12 @@ final class Recoveries {
     private final Scheduler scheduler;
     private final OutdatedBatches outdated;
     private final Predicate<BatchId> isWanted;
-    private final Set<PartitionId> running = new TreeSet<>();
+    /** The partitions of the running recoveries that make this node their home. */
+    private final Set<PartitionId> opening = new TreeSet<>();
+
+    /** The other running recoveries, by their replicas. Two with the same replicas could outbid each other. */
+    private final SequencedMap<Kind, BatchRecovery> deciding = new LinkedHashMap<>();
+
     /** For each partition, the last term in which this node has recovered it. */
     private final Map<PartitionId, Term> recovered = new TreeMap<>();
 
@@ -73,6 +81,7 @@ final class Recoveries {
     private long failedAfterNanos;
 
     private boolean isListing;
+    private boolean isInquiring;
     private int failures;
     /** The batches that the storage held at a wall time. */
     private Set<BatchId> watched = Set.of();
@@ -114,8 +123,11 @@ final class Recoveries {
         }
     }
 
-    /** Replicas have refused an own batch for good, because they are full or have promised a later term. */
-    void refused(BatchHeader batch) {
+    /**
+     * Full replicas have refused an own batch. An outbid batch is not recovered at once like this: it waits for the
+     * recovery that opens its partitions again, or for a {@link #tick}, which recovers all due batches together.
+     */
+    void foundNoRoom(BatchHeader batch) {
         scheduler.execute(() -> {
             if (Iterables.all(
                     batch.terms().entrySet(),
@@ -156,13 +168,23 @@ final class Recoveries {
     private void recoverDue(List<BatchCall.HeldHeader> undecided, Set<BatchId> unsentBefore) {
         unsent = ImmutableSet.copyOf(
                 Lists.transform(undecided, held -> held.header().id()));
-        SortedMap<PartitionId, HomeEpoch> due = new TreeMap<>();
-        for (BatchCall.HeldHeader held : undecided) {
-            if ((!held.isTentative() || unsentBefore.contains(held.header().id())) && isDue(held)) {
-                held.header().partitions().forEach(partition -> due.put(partition, HomeEpoch.NONE));
-            }
+        List<BatchCall.HeldHeader> due = undecided.stream()
+                .filter(held -> (!held.isTentative()
+                                || unsentBefore.contains(held.header().id()))
+                        && isDue(held))
+                .toList();
+        if (due.isEmpty() || isInquiring) {
+            return;
         }
-        begin(due);
+        isInquiring = true;
+        RecoveryCalls calls = new RecoveryCalls(electorates(), port.clock(), scheduler);
+        var _ = new BatchInquiry(calls, storage, due).run().whenComplete((open, defect) -> {
+            isInquiring = false;
+            if (defect != null) {
+                LOG.error("The fate of the last commands of a home could not be found.", defect);
+            }
+            begin(Maps.asMap(BatchInquiry.partitionsOf(defect == null ? open : due), _ -> HomeEpoch.NONE));
+        });
     }
 
     /** A recovery whose first term is too low needs one more round trip. */
@@ -212,20 +234,30 @@ final class Recoveries {
                     .add(partition);
         });
         byKind.forEach((kind, partitions) -> {
-            if (Collections.disjoint(running, partitions)) {
-                run(partitions, kind.epoch);
+            if (Collections.disjoint(opening, partitions) && !deciding.containsKey(kind)) {
+                run(partitions, kind);
             }
         });
     }
 
-    private void run(SortedSet<PartitionId> partitions, HomeEpoch epoch) {
+    private void run(SortedSet<PartitionId> partitions, Kind kind) {
+        HomeEpoch epoch = kind.epoch;
         long beganNanos = port.clock().monotonicNanos();
-        running.addAll(partitions);
         RecoveryCalls calls = new RecoveryCalls(electorates(), port.clock(), scheduler);
-        BatchRecovery recovery =
-                new BatchRecovery(calls, partitions, epoch, above -> counter = Math.max(counter, above) + 1, isWanted);
+        long step = epoch.isNone() ? 1 : HOME_STEP;
+        BatchRecovery recovery = new BatchRecovery(
+                calls, partitions, epoch, above -> counter = Math.max(counter, above) + step, isWanted);
+        if (epoch.isNone()) {
+            deciding.put(kind, recovery);
+        } else {
+            // Commands wait for this recovery, which also does the work of the others.
+            deciding.sequencedValues().forEach(other -> other.giveWayIn(partitions));
+            opening.addAll(partitions);
+        }
         var _ = recovery.run().whenComplete((isDone, defect) -> {
-            running.removeAll(partitions);
+            if (deciding.remove(kind) == null) {
+                opening.removeAll(partitions);
+            }
             if (defect != null) {
                 LOG.error("The last commands of a home could not be recovered.", defect);
             } else if (isDone) {

@@ -4,10 +4,10 @@ import io.dotkv.kernel.ports.Clock;
 import io.dotkv.kernel.ports.Scheduler;
 import io.dotkv.replication.epoch.Electorates;
 import io.dotkv.replication.route.ReplicaClient;
-import io.dotkv.storage.api.BatchCall;
 import io.dotkv.storage.api.BatchHeader;
 import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.Storage;
+import io.dotkv.storage.api.StorageCall;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
@@ -62,13 +62,17 @@ final class RecoveryCalls {
         return clock.monotonicNanos() + PATIENCE_NANOS;
     }
 
-    <T> CompletionStage<Outcome<T>> call(int member, BatchCall<T> call) {
+    <T> CompletionStage<Outcome<T>> call(int member, StorageCall<T> call) {
         return storageOf(member).call(call);
     }
 
     /** The stage completes on any thread. */
     CompletionStage<Outcome<Boolean>> copySegments(BatchHeader batch, int from, int to) {
         return new SegmentCopy(batch.id(), batch.segments(), storageOf(from), storageOf(to), true, clock).start();
+    }
+
+    boolean isOwn(int member) {
+        return Objects.requireNonNull(electorates.topology().numbered(member)).isOwn();
     }
 
     private Storage storageOf(int member) {

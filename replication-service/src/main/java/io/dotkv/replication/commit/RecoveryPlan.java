@@ -1,6 +1,9 @@
 package io.dotkv.replication.commit;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.Maps;
+import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.epoch.Electorate;
@@ -78,6 +81,36 @@ public record RecoveryPlan(SortedSet<PartitionId> further, List<BatchId> kept, L
             plan.further.addAll(Sets.difference(batch.partitions(), electorates.keySet()));
         }
         return plan;
+    }
+
+    /**
+     * Whether an earlier recovery has made a batch stable or void. That is so if a majority of voting replicas has
+     * accepted the same terms in all its partitions, one of them later than that of the batch, and does not hold it.
+     * With unequal terms, each of them may have followed a recovery that has failed.
+     *
+     * @param electorates those of the batch's partitions
+     * @param reports by member; they need not have promised anything
+     */
+    public static boolean isDecided(
+            BatchHeader batch, Collection<Electorate> electorates, Map<Integer, BatchCall.Prepared> reports) {
+        SetMultimap<Map<PartitionId, Term>, Integer> byTerms = LinkedHashMultimap.create();
+        Maps.filterValues(reports, report -> isPast(batch, report))
+                .forEach((member, report) ->
+                        byTerms.put(Maps.filterKeys(report.accepted(), batch.terms()::containsKey), member));
+        BatchQuorum quorum = new BatchQuorum(electorates);
+        return !batch.hasSegments()
+                && Iterables.any(byTerms.asMap().values(), members -> quorum.isReachedBy(members::contains));
+    }
+
+    /** Whether a voting replica has accepted a later term than that of a batch, and does not hold the batch. */
+    static boolean isPast(BatchHeader batch, BatchCall.Prepared report) {
+        return report.voting().containsAll(batch.partitions())
+                && Iterables.any(
+                        batch.terms().entrySet(),
+                        each -> report.accepted()
+                                .getOrDefault(each.getKey(), Term.NONE)
+                                .isAfter(each.getValue()))
+                && report.held().stream().noneMatch(held -> held.header().id().equals(batch.id()));
     }
 
     private static boolean isOfLastTerm(

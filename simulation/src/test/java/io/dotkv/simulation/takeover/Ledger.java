@@ -5,11 +5,13 @@ import io.dotkv.kernel.Dot;
 import io.dotkv.kernel.DotSet;
 import io.dotkv.kernel.Key;
 import io.dotkv.kernel.PartitionId;
+import io.dotkv.storage.api.Partitioning;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /**
  * Judges what clients see. Each attempt of a command at a home is a <i>run</i>, which reads its keys and adds its
@@ -27,12 +29,12 @@ final class Ledger {
 
     /** A key. Each partition has two. */
     record Cell(PartitionId partition, int index) {
-        Key key() {
-            return Key.of(partition.number() + "/" + index);
-        }
-
-        static PartitionId partitionOf(Key key) {
-            return new PartitionId(key.bytes().array()[0] - '0');
+        Key keyUnder(Partitioning partitioning) {
+            return IntStream.iterate(0, number -> number + 1)
+                    .mapToObj(number -> Key.of(index + "/" + number))
+                    .filter(key -> partitioning.partitionOf(key).equals(partition))
+                    .findFirst()
+                    .orElseThrow();
         }
     }
 

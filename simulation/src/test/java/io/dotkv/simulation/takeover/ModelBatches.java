@@ -101,6 +101,12 @@ final class ModelBatches implements BatchAcceptor.Changes {
     }
 
     boolean drop(BatchCall.Drop call) {
+        for (ModelBatch held : named(call.outdated())) {
+            if (!held.isTentative()) {
+                acceptor.forget(held.batch.id());
+                dropped(held.batch.id());
+            }
+        }
         named(call.caughtUp()).stream()
                 .filter(held -> held.isOutdated() && !world.has(BrokenRule.OUTDATED_BATCH_STAYS))
                 .forEach(this::remove);
@@ -286,7 +292,7 @@ final class ModelBatches implements BatchAcceptor.Changes {
     }
 
     private boolean knows(KeyDot write) {
-        ModelReplica replica = storage.replicas.get(Ledger.Cell.partitionOf(write.key()));
+        ModelReplica replica = storage.replicas.get(world.partitioning().partitionOf(write.key()));
         return replica != null
                 && replica.clock.contains(write.dot())
                 && !write.dot().actor().equals(storage.actor)

@@ -136,7 +136,11 @@ final class ModelHome {
             }
             Ledger.Run run = world.ledger.ran(call.command, Objects.requireNonNull(storage.actor), sight);
             world.trace(() -> process.node.name() + " runs " + run);
-            Delta delta = new Delta(call.cells.getFirst().key(), List.of(), DotSet.of(run.dot()), List.of(run.dot()));
+            Delta delta = new Delta(
+                    call.cells.getFirst().keyUnder(world.partitioning()),
+                    List.of(),
+                    DotSet.of(run.dot()),
+                    List.of(run.dot()));
             return seal(
                     partitions,
                     new PackedWrites(List.of(new PackedWrites.Write(delta, ""))),

@@ -7,6 +7,7 @@ import com.google.common.base.Throwables;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.kernel.ports.RandomSource;
 import io.dotkv.kernel.simulated.SimulatedTime;
+import io.dotkv.storage.api.Partitioning;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -210,6 +211,10 @@ final class TakeoverWorld {
             process.scheduler.execute(
                     () -> begin(process, acknowledged.saw().cells(), false, hasOneFault ? 5 * SECOND : SECOND));
         }
+    }
+
+    Partitioning partitioning() {
+        return new Partitioning(partitions.size());
     }
 
     ModelCommand begin(ModelProcess process, List<Ledger.Cell> cells, boolean writes, long timeoutNanos) {
