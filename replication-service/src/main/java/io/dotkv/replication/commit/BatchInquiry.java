@@ -1,8 +1,8 @@
 package io.dotkv.replication.commit;
 
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
-import com.google.common.collect.Multimaps;
 import io.dotkv.kernel.PartitionId;
 import io.dotkv.replication.epoch.Electorate;
 import io.dotkv.replication.route.Topology;
@@ -10,12 +10,12 @@ import io.dotkv.storage.api.BatchCall;
 import io.dotkv.storage.api.BatchCall.HeldHeader;
 import io.dotkv.storage.api.BatchId;
 import io.dotkv.storage.api.KeyDot;
+import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.api.Term;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -69,7 +69,8 @@ final class BatchInquiry {
                 .flatMap(held -> held.header().terms().values().stream())
                 .min(Term::compareTo)
                 .orElseThrow();
-        BatchCall.Prepare call = prepare(lowest, partitionsOf(asked));
+        BatchCall.Prepare call = new BatchCall.Prepare(
+                topology.placement(), lowest, partitionsOf(asked), new TreeMap<>(), calls.deadlineNanos());
         long untilNanos = calls.clock().monotonicNanos() + PATIENCE_NANOS;
         return calls.ask(
                         membersOf(asked),
@@ -79,32 +80,20 @@ final class BatchInquiry {
                                                 .filter(held -> mayBeDecided(held, some))
                                                 .count()
                                 || calls.clock().monotonicNanos() - untilNanos >= 0)
-                .thenCompose(reports -> {
-                    List<HeldHeader> decided = decided(asked, reports);
-                    promiseAcceptedTerms(partitionsOf(decided), reports.values());
-                    return decided.isEmpty() ? CompletableFuture.completedFuture(true) : end(decided);
-                })
-                .thenApply(_ -> open);
+                .thenApply(reports -> decided(asked, reports))
+                .thenCompose(decided -> decided.isEmpty() ? CompletableFuture.completedFuture(true) : end(decided))
+                .thenCompose(_ -> own.call(new BatchCall.ListHeld(calls.deadlineNanos())))
+                .thenApplyAsync(this::stillOpen, calls.scheduler()::execute);
     }
 
-    private BatchCall.Prepare prepare(Term term, Collection<PartitionId> partitions) {
-        return new BatchCall.Prepare(
-                topology.placement(), term, new TreeSet<>(partitions), new TreeMap<>(), calls.deadlineNanos());
-    }
-
-    /** If the own storage is still the home, this tells it that it needs a new term. */
-    private void promiseAcceptedTerms(Set<PartitionId> partitions, Collection<BatchCall.Prepared> reports) {
-        Multimaps.index(
-                        partitions,
-                        partition -> reports.stream()
-                                .map(report -> report.accepted().getOrDefault(partition, Term.NONE))
-                                .reduce(Term.NONE, Term::max))
-                .asMap()
-                .forEach((term, alike) -> {
-                    if (term.isAfter(Term.NONE)) {
-                        var _ = own.call(prepare(term, alike));
-                    }
-                });
+    /** Leaves out the batches that have ended by themselves meanwhile. */
+    private List<HeldHeader> stillOpen(Outcome<List<HeldHeader>> listing) {
+        if (listing instanceof Outcome.Done<List<HeldHeader>>(List<HeldHeader> held)) {
+            Set<BatchId> ids = ImmutableSet.copyOf(
+                    Lists.transform(held, each -> each.header().id()));
+            open.removeIf(each -> !ids.contains(each.header().id()));
+        }
+        return open;
     }
 
     private boolean mayBeDecided(HeldHeader held, Map<Integer, BatchCall.Prepared> some) {

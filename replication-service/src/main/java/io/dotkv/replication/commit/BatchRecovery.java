@@ -119,6 +119,10 @@ final class BatchRecovery {
         givesWay |= !Collections.disjoint(electorates.keySet(), partitions);
     }
 
+    boolean givesWay() {
+        return givesWay;
+    }
+
     private void include(Set<PartitionId> partitions) {
         partitions.forEach(
                 partition -> electorates.put(partition, calls.electorates().of(partition)));

@@ -322,6 +322,8 @@ public final class BatchSender {
         }
         if (lacksRoom) {
             calls.add(() -> recoveries.foundNoRoom(flight.batch.header()));
+        } else if (cause == Refusal.Cause.EPOCH_ENDED) {
+            calls.add(() -> recoveries.outbid(flight.batch.header()));
         }
     }
 

@@ -34,7 +34,9 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -76,6 +78,7 @@ final class Recoveries {
 
     private volatile @Nullable Electorates electorates;
     private final AtomicLong opened = new AtomicLong();
+    private final AtomicBoolean isEndingTerm = new AtomicBoolean();
     private long counter;
     /** The time of the last recovery that has failed. Rivals wait longer than that, so that one of them can finish. */
     private long failedAfterNanos;
@@ -124,9 +127,24 @@ final class Recoveries {
     }
 
     /**
-     * Full replicas have refused an own batch. An outbid batch is not recovered at once like this: it waits for the
-     * recovery that opens its partitions again, or for a {@link #tick}, which recovers all due batches together.
+     * A replica has promised a later term than that of an own batch. The own storage then promises the very next term,
+     * which outbids nobody else. If it is still the home, it asks for one recovery of all such partitions.
      */
+    void outbid(BatchHeader batch) {
+        if (isEndingTerm.compareAndSet(false, true)) {
+            Term last = Collections.max(batch.terms().values());
+            ReplicaClient.onEnd(
+                    storage.call(new BatchCall.Prepare(
+                            electorates().topology().placement(),
+                            new Term(last.counter(), last.node() + 1),
+                            batch.partitions(),
+                            new TreeMap<>(),
+                            port.clock().monotonicNanos() + OVERDUE_NANOS)),
+                    _ -> isEndingTerm.set(false));
+        }
+    }
+
+    /** Full replicas have refused an own batch. */
     void foundNoRoom(BatchHeader batch) {
         scheduler.execute(() -> {
             if (Iterables.all(
@@ -171,20 +189,26 @@ final class Recoveries {
         List<BatchCall.HeldHeader> due = undecided.stream()
                 .filter(held -> (!held.isTentative()
                                 || unsentBefore.contains(held.header().id()))
-                        && isDue(held))
+                        && isDue(held)
+                        && mayBegin(
+                                kindOf(held.header().partitions().first(), HomeEpoch.NONE),
+                                held.header().partitions()))
                 .toList();
         if (due.isEmpty() || isInquiring) {
             return;
         }
-        isInquiring = true;
         RecoveryCalls calls = new RecoveryCalls(electorates(), port.clock(), scheduler);
-        var _ = new BatchInquiry(calls, storage, due).run().whenComplete((open, defect) -> {
-            isInquiring = false;
-            if (defect != null) {
-                LOG.error("The fate of the last commands of a home could not be found.", defect);
-            }
-            begin(Maps.asMap(BatchInquiry.partitionsOf(defect == null ? open : due), _ -> HomeEpoch.NONE));
-        });
+        CompletionStage<List<BatchCall.HeldHeader>> inquiry = new BatchInquiry(calls, storage, due).run();
+        isInquiring = true;
+        var _ = inquiry.whenCompleteAsync(
+                (open, defect) -> {
+                    isInquiring = false;
+                    if (defect != null) {
+                        LOG.error("The fate of the last commands of a home could not be found.", defect);
+                    }
+                    begin(Maps.asMap(BatchInquiry.partitionsOf(defect == null ? open : due), _ -> HomeEpoch.NONE));
+                },
+                scheduler::execute);
     }
 
     /** A recovery whose first term is too low needs one more round trip. */
@@ -228,16 +252,22 @@ final class Recoveries {
     /** Partitions with other replicas are recovered apart, so that those without a majority hold up no others. */
     private void begin(Map<PartitionId, HomeEpoch> wanted) {
         SequencedMap<Kind, SortedSet<PartitionId>> byKind = new LinkedHashMap<>();
-        wanted.forEach((partition, epoch) -> {
-            Electorate its = electorates().of(partition);
-            byKind.computeIfAbsent(new Kind(its.members(), its.joint(), epoch), _ -> new TreeSet<>())
-                    .add(partition);
-        });
+        wanted.forEach((partition, epoch) -> byKind.computeIfAbsent(kindOf(partition, epoch), _ -> new TreeSet<>())
+                .add(partition));
         byKind.forEach((kind, partitions) -> {
-            if (Collections.disjoint(opening, partitions) && !deciding.containsKey(kind)) {
+            if (mayBegin(kind, partitions)) {
                 run(partitions, kind);
             }
         });
+    }
+
+    private Kind kindOf(PartitionId partition, HomeEpoch epoch) {
+        Electorate its = electorates().of(partition);
+        return new Kind(its.members(), its.joint(), epoch);
+    }
+
+    private boolean mayBegin(Kind kind, Set<PartitionId> partitions) {
+        return Collections.disjoint(opening, partitions) && !deciding.containsKey(kind);
     }
 
     private void run(SortedSet<PartitionId> partitions, Kind kind) {
@@ -265,7 +295,7 @@ final class Recoveries {
                 opened.addAndGet(epoch.isNone() ? 0 : 1);
                 failedAfterNanos = 0;
                 failures = 0;
-            } else {
+            } else if (!recovery.givesWay()) {
                 if (!calls.trouble().isEmpty() && ++failures == MANY_FAILURES) {
                     LOG.warn(
                             "The replicas cannot decide on the last commands of a home, so further commands wait: {}",

@@ -102,14 +102,17 @@ public record RecoveryPlan(SortedSet<PartitionId> further, List<BatchId> kept, L
                 && Iterables.any(byTerms.asMap().values(), members -> quorum.isReachedBy(members::contains));
     }
 
-    /** Whether a voting replica has accepted a later term than that of a batch, and does not hold the batch. */
+    /**
+     * Whether a voting replica has accepted a later term than that of a batch, and does not hold the batch. It must
+     * have promised no further term: it may have got the accepted one from a donor, after a recovery had found it
+     * without.
+     */
     static boolean isPast(BatchHeader batch, BatchCall.Prepared report) {
         return report.voting().containsAll(batch.partitions())
                 && Iterables.any(
                         batch.terms().entrySet(),
-                        each -> report.accepted()
-                                .getOrDefault(each.getKey(), Term.NONE)
-                                .isAfter(each.getValue()))
+                        each -> report.highest().isAfter(each.getValue())
+                                && report.highest().equals(report.accepted().get(each.getKey())))
                 && report.held().stream().noneMatch(held -> held.header().id().equals(batch.id()));
     }
 

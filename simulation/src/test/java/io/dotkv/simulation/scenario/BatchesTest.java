@@ -4,6 +4,8 @@ import static io.dotkv.simulation.SimulatedCluster.MILLI;
 import static io.dotkv.simulation.SimulatedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.ImmutableSortedSet;
 import io.dotkv.commands.Command;
 import io.dotkv.commands.CommandId;
 import io.dotkv.commands.Executed;
@@ -30,6 +32,7 @@ import io.dotkv.storage.api.Outcome;
 import io.dotkv.storage.api.PartitionClock;
 import io.dotkv.storage.api.Requests;
 import io.dotkv.storage.api.Storage;
+import io.dotkv.storage.api.Term;
 import io.dotkv.storage.api.engine.Engine;
 import io.dotkv.storage.api.engine.ForwardingEngine;
 import io.dotkv.storage.api.engine.Room;
@@ -200,6 +203,34 @@ class BatchesTest {
         endFaults();
 
         assertThat(run("n2", "get")).isEqualTo(Reply.text("v"));
+    }
+
+    /** Its refusals arrive after the commits. It would otherwise refuse each further batch. */
+    @Test
+    void theHomeOutbidsATermThatOnlyASlowReplicaHasPromised() {
+        start(SimulatedCluster.Setup.of(3));
+        ScriptedNode slow = c.node("n3");
+        Term stray = new Term(1_000, 3);
+        Supplier<Outcome<BatchCall.Prepared>> promise = () -> c.await(slow.machine()
+                .storage()
+                .call(new BatchCall.Prepare(
+                        c.layout().version(),
+                        stray,
+                        ImmutableSortedSet.of(c.partitionOf("k")),
+                        ImmutableSortedMap.of(),
+                        slow.deadlineNanos())));
+        var _ = promise.get();
+
+        slow.pause(100 * MILLI);
+        assertThat(run("n1", "set first")).isEqualTo(Reply.OK);
+        c.pass(200 * MILLI);
+        slow.pause(100 * MILLI);
+        assertThat(run("n1", "set second")).isEqualTo(Reply.OK);
+        c.pass(SECOND);
+
+        assertThat(promise.get())
+                .matches(outcome -> outcome instanceof Outcome.Done<BatchCall.Prepared>(var report)
+                        && report.highest().isAfter(stray));
     }
 
     @Test
