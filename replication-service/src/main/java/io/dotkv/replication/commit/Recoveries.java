@@ -45,8 +45,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Begins a {@link BatchRecovery} when the own storage has become a home, or holds a batch that neither its home nor a
- * {@link BatchInquiry} ends.
- * Any node may recover at any time without harm, so the times here only decide how soon that happens.
+ * {@link BatchInquiry} ends. Any node may recover at any time without harm, so the times here only decide how soon that
+ * happens.
  *
  * <p>Any thread, and {@link #tick} on the scheduler of the layer.
  */

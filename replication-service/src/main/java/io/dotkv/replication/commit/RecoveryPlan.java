@@ -89,7 +89,7 @@ public record RecoveryPlan(SortedSet<PartitionId> further, List<BatchId> kept, L
      * With unequal terms, each of them may have followed a recovery that has failed.
      *
      * @param electorates those of the batch's partitions
-     * @param reports by member; they need not have promised anything
+     * @param reports the answers to a {@code Prepare} of any term, by member
      */
     public static boolean isDecided(
             BatchHeader batch, Collection<Electorate> electorates, Map<Integer, BatchCall.Prepared> reports) {

@@ -133,7 +133,8 @@ public sealed interface BatchCall<R> extends StorageCall.Timed<R> {
     /**
      * Ends batches that are stable or void, without telling which. The answer is always true.
      *
-     * @param outdated those with a partition that has left the region. They are outdated from now on
+     * @param outdated those that a recovery has decided, or whose partition has left the region. They are outdated
+     *     from now on
      * @param caughtUp outdated ones to forget, because the storage has since got all events of a majority
      */
     record Drop(List<BatchId> outdated, List<BatchId> caughtUp, long deadlineNanos) implements BatchCall<Boolean> {}
