@@ -46,6 +46,7 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
     private static final int KEY_BYTES = 256;
 
     private final long holder;
+    private final long instantMillis;
     private final List<PackedWrites.Write> writes = new ArrayList<>();
     private final Set<Key> keys = new LinkedHashSet<>();
     private final LinkedHashMap<Replica, Shard> replicas = new LinkedHashMap<>();
@@ -93,13 +94,15 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
         UNDONE
     }
 
-    StagedProgram(long holder) {
+    /** @param instantMillis the wall time at which the commands take place, which is the same at all homes */
+    StagedProgram(long holder, long instantMillis) {
         this.holder = holder;
+        this.instantMillis = instantMillis;
     }
 
     /** For the writes of a batch of commands, which has neither a holder nor a lease. */
     public static StagedProgram ofBatch() {
-        StagedProgram program = new StagedProgram(0);
+        StagedProgram program = new StagedProgram(0, 0);
         program.state = State.ENDING;
         program.seal();
         return program;
@@ -107,6 +110,10 @@ public final class StagedProgram implements RollbackLog.Writer, Holders.Program 
 
     long holder() {
         return holder;
+    }
+
+    boolean isOlderThan(StagedProgram other) {
+        return instantMillis == other.instantMillis ? holder < other.holder : instantMillis < other.instantMillis;
     }
 
     void seal() {

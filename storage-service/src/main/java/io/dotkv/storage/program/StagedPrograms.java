@@ -61,10 +61,7 @@ public final class StagedPrograms implements Holders.Programs {
     private static final long SMALL_BYTES = 1 << 20;
     private static final int MAX_LISTED = 64;
 
-    /**
-     * When all programs together hold this many bytes, only small programs may write more. At twice as many bytes, no
-     * program may.
-     */
+    /** When all programs together hold this many bytes, only some of them have {@linkplain #hasRoomFor room}. */
     private final long fullBytes;
 
     private final Holders holders = new Holders(this);
@@ -108,7 +105,7 @@ public final class StagedPrograms implements Holders.Programs {
     /** Loads the programs that an earlier process has committed, and that no second replica is known to have. */
     public void start() {
         for (ProgramRecords.Stored record : records.load()) {
-            StagedProgram program = new StagedProgram(0);
+            StagedProgram program = new StagedProgram(0, 0);
             record.program()
                     .writes()
                     .all()
@@ -200,14 +197,14 @@ public final class StagedPrograms implements Holders.Programs {
      * The program to which a holder's write of a key belongs: the holder's open program, or a new one, which is
      * registered at its first {@linkplain #wrote write}. On the thread of the key's shard.
      */
-    public StagedProgram openFor(long holder, Key key) {
+    public StagedProgram openFor(long holder, long instantMillis, Key key) {
         // Another thread may just have begun to undo the holder's program. The write still joins that program. A new
         // program would save the row, with the change that is being undone, as the state to return to.
         StagedProgram writer = writerOf(key);
         if (writer != null && writer.isUndecided() && writer.holder() == holder) {
             return writer;
         }
-        return Objects.requireNonNullElseGet(openByHolder.get(holder), () -> new StagedProgram(holder));
+        return Objects.requireNonNullElseGet(openByHolder.get(holder), () -> new StagedProgram(holder, instantMillis));
     }
 
     /** Whether the keys of all programs leave room for their next writes, if none of them commits. */
@@ -220,9 +217,28 @@ public final class StagedPrograms implements Holders.Programs {
         unstableBytes = bytesOfBatches;
     }
 
+    /**
+     * Whether a program or batch may write more. An open program keeps its memory while it waits, so programs could
+     * wait for each other for good. The oldest one therefore has a reserve, and all homes agree on which one is older.
+     */
     public boolean hasRoomFor(StagedProgram program) {
         long bytes = heldBytes.get() + unstableBytes.getAsLong();
-        return bytes < fullBytes || (bytes < 2 * fullBytes && program.heldBytes() < SMALL_BYTES);
+        return bytes < fullBytes || bytes < limitOf(program) || (bytes < 3 * fullBytes && isOldestOfSeveral(program));
+    }
+
+    /** Programs that have yet to write leave room for small ones to end. */
+    private long limitOf(StagedProgram program) {
+        long ownBytes = program.heldBytes();
+        if (ownBytes >= SMALL_BYTES) {
+            return fullBytes;
+        }
+        return ownBytes == 0 && program.holder() != 0 ? fullBytes / 2 * 3 : 2 * fullBytes;
+    }
+
+    private boolean isOldestOfSeveral(StagedProgram program) {
+        return program.holder() != 0
+                && Iterables.any(openByHolder.values(), program::isOlderThan)
+                && !Iterables.any(openByHolder.values(), other -> other.isOlderThan(program));
     }
 
     /**

@@ -332,7 +332,9 @@ final class CommandSteps {
         Replica replica = found.replica();
         StagedProgram program = batch != null
                 ? batch.program()
-                : isUndoable(command) ? shared.programs().openFor(request.holder(), command.key()) : null;
+                : isUndoable(command)
+                        ? shared.programs().openFor(request.holder(), request.instantMillis(), command.key())
+                        : null;
         // A read has passed the holders, so only its own program can have opened the key.
         StagedProgram writer = request.holder() == 0 ? null : shared.programs().writerOf(command.key());
         StagedProgram owner = writer != null ? writer : program;
