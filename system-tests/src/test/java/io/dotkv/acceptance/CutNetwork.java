@@ -118,6 +118,10 @@ final class CutNetwork implements AutoCloseable {
         }
     }
 
+    void slowDown(int bytesPerSecond) {
+        forEachLink(link -> link.slowDown(bytesPerSecond));
+    }
+
     void heal() {
         forEachLink(SilentLink::heal);
     }

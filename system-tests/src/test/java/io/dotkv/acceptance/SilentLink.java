@@ -11,6 +11,7 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * The way of one node to another: stands at an address of loopback for it, and can fall silent like a network that is
@@ -24,11 +25,17 @@ final class SilentLink implements AutoCloseable {
     /** Linux keeps one more than that; to all others it gives no answer. */
     private static final int BACKLOG = 1;
 
+    private static final int SLOW_PIECE_BYTES = 4 << 10;
+
     private final int port;
     private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
     private final ServerSocket server;
     private boolean silentThere;
     private boolean silentBack;
+    private long nanosPerByte;
+
+    /** Until when earlier bytes occupy the slow link. */
+    private long busyUntilNanos = System.nanoTime();
 
     /** Two sockets, and for which way a cut has met them. */
     private static final class Connection implements AutoCloseable {
@@ -69,6 +76,11 @@ final class SilentLink implements AutoCloseable {
     /** Nothing comes back any more. */
     synchronized void silenceBack() {
         silentBack = true;
+    }
+
+    /** All connections share this rate, for both ways together. */
+    synchronized void slowDown(int bytesPerSecond) {
+        nanosPerByte = Duration.ofSeconds(1).toNanos() / bytesPerSecond;
     }
 
     /** What connects from now on works. */
@@ -124,7 +136,7 @@ final class SilentLink implements AutoCloseable {
             OutputStream out = (there ? connection.target : connection.client).getOutputStream();
             for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
                 if (passes(connection, there)) {
-                    out.write(buffer, 0, count);
+                    write(out, buffer, count);
                 }
             }
             // The end of a connection is not passed on either while nothing is.
@@ -136,6 +148,25 @@ final class SilentLink implements AutoCloseable {
         } finally {
             connections.remove(connection);
         }
+    }
+
+    private void write(OutputStream out, byte[] buffer, int count) throws IOException {
+        int step = isSlow() ? SLOW_PIECE_BYTES : count;
+        for (int at = 0; at < count; at += step) {
+            int length = Math.min(step, count - at);
+            LockSupport.parkNanos(delayNanos(length));
+            out.write(buffer, at, length);
+        }
+    }
+
+    private synchronized boolean isSlow() {
+        return nanosPerByte > 0;
+    }
+
+    private synchronized long delayNanos(int bytes) {
+        long nowNanos = System.nanoTime();
+        busyUntilNanos = Math.max(busyUntilNanos, nowNanos) + bytes * nanosPerByte;
+        return busyUntilNanos - nowNanos;
     }
 
     private synchronized boolean passes(Connection connection, boolean there) {

@@ -10,9 +10,9 @@ import io.dotkv.security.AccessTable.AccessRule;
 import io.dotkv.security.AuditTrail.CallInfo;
 import io.dotkv.server.CallChain;
 import io.dotkv.server.connection.OpenConnection;
-import io.dotkv.server.limits.IncomingRequests;
 import io.dotkv.server.limits.RequestSize;
 import io.dotkv.tls.DeniedException;
+import io.dotkv.wire.ArrivingBytes;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
@@ -82,7 +82,7 @@ final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
                 quota = control.quotaOf(caller.user());
                 count(getMethodDescriptor().getType().clientSendsOneMessage() ? CALL_BYTES : STREAM_BYTES);
                 requireRoom(Code.RESOURCE_EXHAUSTED);
-                IncomingRequests.onBytes(this::received);
+                ArrivingBytes.listen(this::received);
             }
         } catch (DeniedException denial) {
             deny(denial);

@@ -125,7 +125,6 @@ class SilentStreamTest {
     void callsMoveInTheirOrderAndTheirAnswersCountOnTheNewStream() {
         ExchangeSession old = session();
         ExchangeSession next = session();
-        Stream first = peer.streams.get(1);
         Stream second = peer.streams.get(2);
         List<CompletionStage<Outcome<Confirmation>>> answers = new ArrayList<>();
         for (long counter = 1; counter <= 5; counter++) {
@@ -138,13 +137,46 @@ class SilentStreamTest {
                 .as("the time that is left")
                 .allSatisfy(call -> assertThat(call.getApply().getTimeoutMicros())
                         .isEqualTo(Duration.ofSeconds(9).toNanos() / 1000));
-        assertThat(old.isWaiting()).isFalse();
 
-        first.calls.forEach(first::durable);
+        old.abort("it is over");
         assertThat(answers).noneMatch(answer -> answer.toCompletableFuture().isDone());
         second.calls.forEach(second::durable);
         assertThat(answers)
                 .allSatisfy(answer -> assertThat(outcomeOf(answer)).isEqualTo(Outcome.done(new Confirmation(7, 3))));
+    }
+
+    @Test
+    void aPeerThatIsSlowOnEveryStreamIsHeardOnTheFirst() {
+        Stream first = peer.streams.getFirst();
+        both.time.runFor(SECOND / 2);
+        CompletionStage<Outcome<Confirmation>> apply = both.remote.call(Messages.apply(1, both.in(10 * SECOND)));
+        for (int streams = 1; streams < 4; streams++) {
+            int before = streams;
+            peer.streams.getLast().silent = true;
+            assertThat(both.time.runUntil(() -> peer.streams.size() > before, 2 * SECOND))
+                    .isTrue();
+        }
+
+        first.durable(first.calls.getFirst());
+
+        assertThat(outcomeOf(apply)).isEqualTo(Outcome.done(new Confirmation(7, 3)));
+    }
+
+    @Test
+    void anAnswerOnEitherStreamFreesTheOther() {
+        ExchangeSession old = session();
+        ExchangeSession next = session();
+        var _ = apply(old, 1);
+        var _ = apply(old, 2);
+        old.moveTo(next, both.in(0));
+
+        peer.streams.get(1).durable(peer.streams.get(1).calls.getFirst());
+        peer.streams.get(2).durable(peer.streams.get(2).calls.getLast());
+
+        assertThat(List.of(old, next)).allSatisfy(session -> {
+            session.sweep(both.in(0), 0);
+            assertThat(session.isWaiting()).isFalse();
+        });
     }
 
     @Test

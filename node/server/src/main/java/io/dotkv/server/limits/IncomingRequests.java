@@ -3,11 +3,11 @@ package io.dotkv.server.limits;
 import io.dotkv.kernel.ByteBudget;
 import io.dotkv.kernel.ClientMemory;
 import io.dotkv.kernel.MemoryAccount;
+import io.dotkv.wire.ArrivingBytes;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,19 +48,11 @@ public final class IncomingRequests extends ServerStreamTracer.Factory {
         }
     }
 
-    /** Tells how many bytes arrive for the present call, piece by piece. Called like {@link #onNoRoom}. */
-    public static void onBytes(LongConsumer listener) {
-        Incoming incoming = OF_CALL.get();
-        if (incoming != null) {
-            incoming.listener = listener;
-        }
-    }
-
-    /** Tells the listener of the present call how much more its request takes when it is parsed. */
+    /** Tells the listeners of the present call how much more its request takes when it is parsed. */
     static void expanded(long more) {
         Incoming incoming = OF_CALL.get();
         if (incoming != null) {
-            incoming.listener.accept(more);
+            incoming.arriving.arrived(more);
         }
     }
 
@@ -93,9 +85,9 @@ public final class IncomingRequests extends ServerStreamTracer.Factory {
     private final class Incoming extends ServerStreamTracer {
         private final ByteBudget.Share ofCall = bytes.new Share();
         private final MemoryAccount.Reservation unpacked = requests.new Reservation();
+        private final ArrivingBytes arriving = new ArrivingBytes();
         private volatile boolean isClosed;
         private volatile @Nullable Runnable refusal;
-        private LongConsumer listener = _ -> {};
 
         IncomingRequests node() {
             return IncomingRequests.this;
@@ -103,7 +95,7 @@ public final class IncomingRequests extends ServerStreamTracer.Factory {
 
         @Override
         public Context filterContext(Context context) {
-            return context.withValue(OF_CALL, this);
+            return context.withValues(OF_CALL, this, ArrivingBytes.KEY, arriving);
         }
 
         @Override
@@ -111,7 +103,7 @@ public final class IncomingRequests extends ServerStreamTracer.Factory {
             ofCall.add(more);
             long own = ofCall.heldBytes();
             long all = bytes.heldBytes();
-            listener.accept(more);
+            arriving.arrived(more);
             Runnable refuse = refusal;
             if (refuse != null && all > bytes.maxBytes() && own > ClientMemory.FREE_MESSAGE_BYTES && own < all) {
                 refusal = null;

@@ -8,6 +8,7 @@ import io.dotkv.proto.storage.v1.ExchangeResponse;
 import io.dotkv.storage.api.Storage;
 import io.dotkv.storage.grpc.packed.PackedFrame;
 import io.dotkv.storage.grpc.packed.PackedRecord;
+import io.dotkv.wire.ArrivingBytes;
 import io.dotkv.wire.SerialTask;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -48,6 +49,8 @@ public final class ExchangeHandler implements StreamObserver<ExchangeRequest> {
     private final TransitTime transit = new TransitTime();
     private final AtomicLong echo = new AtomicLong();
     private final AtomicBoolean paused = new AtomicBoolean();
+    private volatile long sentNanos;
+    private volatile boolean owesHeartbeat;
     private volatile boolean halfClosed;
     private volatile boolean over;
     private volatile @Nullable Status failure;
@@ -71,8 +74,23 @@ public final class ExchangeHandler implements StreamObserver<ExchangeRequest> {
         responses.disableAutoRequest();
         responses.setOnReadyHandler(drain::wake);
         responses.setOnCancelHandler(this::forget);
-        responses.onNext(GREETING);
+        ArrivingBytes.listen(_ -> showLife());
+        send(GREETING);
         responses.request(1);
+    }
+
+    /** A probe can be behind a large message for longer than the client waits for its echo. */
+    private void showLife() {
+        if (ports.clock().monotonicNanos() - sentNanos >= SilenceDetector.DOUBT_NANOS / 2) {
+            owesHeartbeat = true;
+            drain.wake();
+        }
+    }
+
+    private void send(ExchangeResponse message) {
+        sentNanos = ports.clock().monotonicNanos();
+        owesHeartbeat = false;
+        responses.onNext(message);
     }
 
     @Override
@@ -182,8 +200,8 @@ public final class ExchangeHandler implements StreamObserver<ExchangeRequest> {
 
     private void sendWhatWaits() {
         try {
-            while (!over && failure == null && responses.isReady() && (!unsent.isEmpty() || echo.get() != 0)) {
-                responses.onNext(nextBatch());
+            while (!over && failure == null && responses.isReady() && hasNews()) {
+                send(nextBatch());
                 takeNextIfPaused();
             }
             endIfDue();
@@ -191,6 +209,10 @@ public final class ExchangeHandler implements StreamObserver<ExchangeRequest> {
             // The call ended under our hands: there is nobody to answer any more.
             forget();
         }
+    }
+
+    private boolean hasNews() {
+        return !unsent.isEmpty() || echo.get() != 0 || owesHeartbeat;
     }
 
     private ExchangeResponse nextBatch() {

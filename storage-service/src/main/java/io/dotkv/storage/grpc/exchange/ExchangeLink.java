@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>When the peer falls silent, another stream is opened over a new connection, and takes the place of the silent one
  * once it stands. Reads and applies that wait on the old one are sent again on it, and mutations that were not sent
- * yet; mutations that were sent go on waiting. So a connection that a cut of the network left behind, and that would
+ * yet; all that were sent go on waiting there. So a connection that a cut of the network left behind, and that would
  * sleep for as long as the cut lasted before it sends again, keeps nobody waiting, and a peer that was only slow loses
  * nothing. A stream that is {@linkplain ExchangeSession#isOutOfStep out of step} is replaced in the same way.
  *

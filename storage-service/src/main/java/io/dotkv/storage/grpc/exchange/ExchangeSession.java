@@ -16,7 +16,14 @@ import io.dotkv.storage.grpc.packed.Confirmations;
 import io.dotkv.storage.grpc.packed.PackedFrame;
 import io.dotkv.storage.grpc.packed.PackedRecord;
 import io.dotkv.wire.SerialTask;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientStreamTracer;
 import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
@@ -91,6 +98,7 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
     public void open(StorageServiceGrpc.StorageServiceStub stub) {
         Context.ROOT.run(() -> stub.withWaitForReady()
                 .withOnReadyThreshold(settings.batches().sendAheadBytes())
+                .withInterceptors(new Arrivals())
                 .exchange(this));
         opened = true;
         if (broken.get()) {
@@ -191,7 +199,7 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
                 silence.look(nowNanos, isWaiting() ? 0 : idleProbeNanos) == SilenceDetector.Verdict.ALIVE && wasSilent;
         long dueNanos = nowNanos - settings.timeouts().grace().toNanos();
         pending.forEach(call -> {
-            if (call.deadlineNanos() - dueNanos < 0 || call.isCancelled()) {
+            if (call.deadlineNanos() - dueNanos < 0 || call.isUnwanted()) {
                 abandon(call, Refusal.Reason.EXPIRED, "the storage at " + peer + " did not answer before the deadline");
                 someEndedUnsent = true;
             } else if (call.turnsGivenUp()) {
@@ -213,25 +221,37 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
 
     /**
      * Moves calls from this stream to another one, the oldest first. A call moves if the peer has not got it, or if
-     * executing it twice does no harm, as with a read. After a sleep, a proposal of strict keys is refused instead,
-     * because only its coordinator can tell whether it is too old.
+     * executing it twice does no harm, as with a read. A call that was first sent here also goes on waiting here,
+     * because a peer that is slow on every stream would otherwise never be heard. After a sleep, a proposal of strict
+     * keys is refused instead, because only its coordinator can tell whether it is too old.
      */
     public void moveTo(ExchangeSession other, long nowNanos) {
         SortedMap<Long, PendingCall> moving = new TreeMap<>();
-        pending.takeIf(PendingCall::mayMove, call -> {
-            // The sending task may mark the call as sent at any moment, even now that it is no longer pending. A marked
-            // call that must not run twice cannot move, and ends as unknown. So each call is copied at once.
-            PendingCall moved = call.moved();
-            if (moved == null) {
-                call.unknown("the stream to the storage at " + peer + " became silent when it was sent");
-            } else if (call.isProposal() && hasSlept()) {
-                call.abandon(Refusal.Reason.EXPIRED, "this machine has slept, or its clock was set");
-            } else {
-                moving.put(call.id(), moved);
+        pending.forEach(call -> {
+            PendingCall copy = call.isFirstSentHere() ? call.repeated() : takeOut(call);
+            if (copy != null) {
+                moving.put(call.id(), copy);
             }
-            someEndedUnsent = true;
         });
         moving.values().forEach(moved -> other.send(moved, nowNanos));
+    }
+
+    /** Returns the copy of a call for another stream; null if the call stays, or has ended. */
+    private @Nullable PendingCall takeOut(PendingCall call) {
+        if (!call.mayMove() || !pending.take(call)) {
+            return null;
+        }
+        someEndedUnsent = true;
+        // The sending task may mark the call as sent at any moment, even now that it is no longer pending. A marked
+        // call that must not run twice cannot move, and ends as unknown. So each call is copied at once.
+        PendingCall moved = call.moved();
+        if (moved == null) {
+            call.unknown("the stream to the storage at " + peer + " became silent when it was sent");
+        } else if (call.isProposal() && hasSlept()) {
+            call.abandon(Refusal.Reason.EXPIRED, "this machine has slept, or its clock was set");
+            return null;
+        }
+        return moved;
     }
 
     /** Ends the stream and every call on it. */
@@ -343,9 +363,7 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
 
     @Override
     public void onNext(ExchangeResponse response) {
-        if (silence.heard(response.getEcho() != 0, clock.monotonicNanos())) {
-            drain.wake();
-        }
+        heard(response.getEcho() != 0);
         if (!established) {
             packs = response.getTakesPacked();
             format = response.getFormat();
@@ -374,6 +392,12 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
         } catch (MalformedException e) {
             // It is unknown which calls the message answers, so all calls must end.
             abort("a message of the storage at " + peer + " is malformed: " + e.getMessage());
+        }
+    }
+
+    private void heard(boolean isEcho) {
+        if (silence.heard(isEcho, clock.monotonicNanos())) {
+            drain.wake();
         }
     }
 
@@ -417,5 +441,23 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
     @Override
     public void onCompleted() {
         breakOff("the storage at " + peer + " ended the stream");
+    }
+
+    /** Counts each piece of a large message as a sign of life, because the echoes of probes are behind it. */
+    private final class Arrivals extends ClientStreamTracer.Factory implements ClientInterceptor {
+        @Override
+        public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+            return next.newCall(method, options.withStreamTracerFactory(this));
+        }
+
+        @Override
+        public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
+            return new ClientStreamTracer() {
+                @Override
+                public void inboundWireSize(long bytes) {
+                    heard(false);
+                }
+            };
+        }
     }
 }

@@ -35,6 +35,9 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
 
     private final long deadlineNanos;
     private final TraceContext trace;
+    /** Whether the call was sent on another stream before. */
+    private final boolean isRepeat;
+
     private long id;
     private long preparedNanos;
     private long stampedNanos;
@@ -51,11 +54,13 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
     PendingCall(long deadlineNanos) {
         this.deadlineNanos = deadlineNanos;
         this.trace = Span.current().context();
+        this.isRepeat = false;
     }
 
     private PendingCall(PendingCall former, boolean handedOver) {
         deadlineNanos = former.deadlineNanos;
         trace = former.trace;
+        this.isRepeat = handedOver;
         this.handedOver = handedOver;
     }
 
@@ -133,8 +138,8 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
         return false;
     }
 
-    /** Whether the caller has cancelled a read, which then need not be kept. */
-    boolean isCancelled() {
+    /** Whether the call need not be kept, because it is a cancelled read, or was answered on another stream. */
+    boolean isUnwanted() {
         return false;
     }
 
@@ -179,6 +184,10 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
 
     final boolean isHandedOver() {
         return handedOver;
+    }
+
+    final boolean isFirstSentHere() {
+        return handedOver && !isRepeat;
     }
 
     /** Moves the encoded call into the calls of a message, or into its packed records. */
@@ -236,6 +245,15 @@ public abstract sealed class PendingCall permits SingleCall, PendingCall.OfMutat
      */
     @Nullable
     abstract PendingCall moved();
+
+    /**
+     * A copy for another stream of a call that was sent, and stays pending. This call can still bring the result, but
+     * only the copy can fail. Null if the call must not be done twice, has a copy already, or has failed.
+     */
+    @Nullable
+    PendingCall repeated() {
+        return null;
+    }
 
     abstract Call.Builder encode(Call.Builder call, long nowNanos);
 

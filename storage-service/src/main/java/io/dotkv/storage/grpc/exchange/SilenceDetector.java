@@ -77,7 +77,7 @@ public final class SilenceDetector {
         return echoes && isAlive();
     }
 
-    /** Notes a message of the peer. Returns whether it ends a silence. */
+    /** Notes a message of the peer, or a piece of one. Returns whether it ends a silence. */
     boolean heard(boolean isEcho, long nowNanos) {
         heardNanos = nowNanos;
         if (isEcho) {

@@ -18,6 +18,7 @@ public final class SingleCall<Q, T> extends PendingCall {
     private final CallForm<Q, T> form;
     private final Q request;
     private final CompletableFuture<Outcome<T>> answer;
+    private boolean mayFail = true;
 
     SingleCall(CallForm<Q, T> form, Q request, long deadlineNanos) {
         super(deadlineNanos);
@@ -27,8 +28,8 @@ public final class SingleCall<Q, T> extends PendingCall {
     }
 
     /**
-     * A copy of a call for another gRPC stream to the same storage, which takes the place of the call's first stream.
-     * The former call may have reached that storage, and both calls share one answer.
+     * A copy of a call for another gRPC stream to the same storage. The former call may have reached that storage, and
+     * both calls share one answer.
      */
     private SingleCall(SingleCall<Q, T> former) {
         super(former);
@@ -47,8 +48,8 @@ public final class SingleCall<Q, T> extends PendingCall {
     }
 
     @Override
-    boolean isCancelled() {
-        return request instanceof Requests.Read && answer.isCancelled();
+    boolean isUnwanted() {
+        return answer.isDone() && (request instanceof Requests.Read || !answer.isCancelled());
     }
 
     @Override
@@ -60,6 +61,19 @@ public final class SingleCall<Q, T> extends PendingCall {
     @Nullable
     PendingCall moved() {
         return mayMove() ? new SingleCall<>(this) : null;
+    }
+
+    @Override
+    @Nullable
+    PendingCall repeated() {
+        return mayMove() && takeRightToFail() ? new SingleCall<>(this) : null;
+    }
+
+    /** True once: for the copy of the call, or for its own failure. */
+    private synchronized boolean takeRightToFail() {
+        boolean had = mayFail;
+        mayFail = false;
+        return had;
     }
 
     @Override
@@ -103,11 +117,17 @@ public final class SingleCall<Q, T> extends PendingCall {
 
     @Override
     void refuse(Refusal refusal) {
-        answer.complete(Outcome.refused(refusal));
+        fail(Outcome.refused(refusal));
     }
 
     @Override
     void unknown(String why) {
-        answer.complete(Outcome.unknown(why));
+        fail(Outcome.unknown(why));
+    }
+
+    private void fail(Outcome<T> failure) {
+        if (takeRightToFail()) {
+            answer.complete(failure);
+        }
     }
 }
