@@ -50,7 +50,10 @@ public final class TentativeBatch implements Task {
     private final List<NamedWrite> named = new ArrayList<>(0);
     private final List<CallReceipt> receipts = new ArrayList<>(0);
     private final List<Caller> callers = new ArrayList<>();
+
+    /** Null again once it is durable, because a recovery replaces the held batch by a copy. */
     private @Nullable CommandBatch sealed;
+
     private long joinedBytes;
     private long written;
     private boolean isSpoiled;
@@ -200,6 +203,7 @@ public final class TentativeBatch implements Task {
     @Override
     public void durable() {
         CommandBatch batch = Objects.requireNonNull(sealed);
+        sealed = null;
         home.ports().held().synced(written);
         if (leavesLate) {
             home.outbox().sealed(batch);

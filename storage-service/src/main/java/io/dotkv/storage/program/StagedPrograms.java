@@ -223,16 +223,19 @@ public final class StagedPrograms implements Holders.Programs {
      */
     public boolean hasRoomFor(StagedProgram program) {
         long bytes = heldBytes.get() + unstableBytes.getAsLong();
-        return bytes < fullBytes || bytes < limitOf(program) || (bytes < 3 * fullBytes && isOldestOfSeveral(program));
+        return bytes < fullBytes || bytes < limitOf(program) || (bytes < 2 * fullBytes && isOldestOfSeveral(program));
     }
 
-    /** Programs that have yet to write leave room for small ones to end. */
+    /**
+     * A first write may be large, and leaves room for small programs to end. The limits lie close together, because
+     * writes take up to twice their counted memory while they are encoded and stored.
+     */
     private long limitOf(StagedProgram program) {
         long ownBytes = program.heldBytes();
         if (ownBytes >= SMALL_BYTES) {
             return fullBytes;
         }
-        return ownBytes == 0 && program.holder() != 0 ? fullBytes / 2 * 3 : 2 * fullBytes;
+        return ownBytes == 0 ? fullBytes / 4 * 5 : fullBytes / 2 * 3;
     }
 
     private boolean isOldestOfSeveral(StagedProgram program) {
