@@ -27,8 +27,11 @@ final class BatchFlight {
     /** Those that have no room for the batch. */
     final BitSet full = new BitSet();
 
-    /** Those that have refused the batch because they or the home have yet to hear of a step of a move. */
-    final BitSet stale = new BitSet();
+    /**
+     * Those that have refused the batch for now, because their memory is full, or because they or the home have yet to
+     * hear of a step of a move.
+     */
+    final BitSet postponing = new BitSet();
 
     final BitSet applied = new BitSet();
 

@@ -70,6 +70,10 @@ public final class BatchSender {
         final List<BatchId> stable = new ArrayList<>();
         boolean hasUnsentCommit;
         boolean isSyncing;
+
+        /** Whether it has refused the last batch for now. A refusal confirms nothing, so only a sync can free its memory. */
+        boolean isPostponing;
+
         long unsentNanos;
         long sentNanos;
         long heardNanos;
@@ -258,6 +262,7 @@ public final class BatchSender {
                 again.stable.addAll(call.stable());
                 again.heardNanos = its.heardNanos;
             }
+            its.isPostponing = flight != null && isPostponed(outcome);
             if (flight != null) {
                 answered(flight, member, outcome, round, thenNanos);
             }
@@ -283,10 +288,7 @@ public final class BatchSender {
 
     private void answered(BatchFlight flight, int member, Outcome<BatchCall.Ack> outcome, int round, long nowNanos) {
         flight.asked.clear(member);
-        flight.stale.set(
-                member,
-                outcome instanceof Outcome.Refused<BatchCall.Ack>(Refusal refusal)
-                        && refusal.reason() == Refusal.Reason.STALE_PLACEMENT);
+        flight.postponing.set(member, isPostponed(outcome));
         if (!(outcome instanceof Outcome.Refused) && !flight.reached.get(member)) {
             flight.reached.set(member);
             tell(flight, member, nowNanos);
@@ -325,6 +327,12 @@ public final class BatchSender {
         } else if (cause == Refusal.Cause.EPOCH_ENDED) {
             calls.add(() -> recoveries.outbid(flight.batch.header()));
         }
+    }
+
+    private static boolean isPostponed(Outcome<BatchCall.Ack> outcome) {
+        return outcome instanceof Outcome.Refused<BatchCall.Ack>(Refusal refusal)
+                && (refusal.reason() == Refusal.Reason.STALE_PLACEMENT
+                        || (refusal.reason() == Refusal.Reason.OVERLOADED && refusal.cause() == Refusal.Cause.NONE));
     }
 
     private void held(BatchFlight flight, int member, long fence, int round, long nowNanos) {
@@ -410,7 +418,7 @@ public final class BatchSender {
         news.values().removeIf(its -> its.committed.isEmpty() && its.stable.isEmpty() && flights.isEmpty());
         news.forEach((member, its) -> {
             boolean isIdle = nowNanos - its.sentNanos >= IDLE_NANOS;
-            boolean syncs = isIdle && !its.committed.isEmpty() && !its.isSyncing;
+            boolean syncs = (isIdle || its.isPostponing) && !its.committed.isEmpty() && !its.isSyncing;
             if (syncs
                     || (isIdle && !its.stable.isEmpty())
                     || (its.hasUnsentCommit && nowNanos - its.unsentNanos >= NEWS_NANOS / 2)) {
@@ -426,6 +434,6 @@ public final class BatchSender {
                 && flight.isCommittedBy(member -> electorates.responds(member)
                         && (flight.holders.get(member)
                                 || flight.asked.get(member)
-                                || (flight.phase == Phase.PROPOSED && flight.stale.get(member))));
+                                || (flight.phase == Phase.PROPOSED && flight.postponing.get(member))));
     }
 }

@@ -12,14 +12,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Programs that together need more memory than their homes have do not wait for each other for good. */
+/** Programs that together need more memory than their replicas have do not wait for each other for good. */
 @Tag("simulation")
 class ProgramMemoryTest {
     private static final int CLIENTS = 60;
     private static final int VALUE_BYTES = 4_000;
 
     @ParameterizedTest
-    @CsvSource({"1, 2", "3, 2", "3, 6", "5, 2", "5, 6"})
+    @CsvSource({"1, 2", "3, 2", "3, 6", "5, 2", "5, 3", "5, 6"})
     void allTransactionsEndThoughTheirFirstWritesFillTheMemory(int nodes, int writes) {
         SimulatedCluster.Setup setup = SimulatedCluster.Setup.of(nodes);
         try (SimulatedCluster c =
