@@ -71,7 +71,10 @@ public final class BatchSender {
         boolean hasUnsentCommit;
         boolean isSyncing;
 
-        /** Whether it has refused the last batch for now. A refusal confirms nothing, so only a sync can free its memory. */
+        /**
+         * Whether it has refused the last batch for now. A refusal confirms nothing, so only a sync can free its
+         * memory.
+         */
         boolean isPostponing;
 
         long unsentNanos;
