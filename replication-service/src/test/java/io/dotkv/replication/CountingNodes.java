@@ -47,6 +47,8 @@ import org.jspecify.annotations.Nullable;
  * storages directly, so the codecs and the transport are left out, and so is what an engine does inside.
  */
 public final class CountingNodes {
+    public static final StorageSettings DEFAULTS = StorageSettings.defaults(StorageSettings.Durability.SYNC, 2);
+
     static final long SYNC_NANOS = 10_000;
 
     private static final ThreadMXBean THREADS = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
@@ -86,7 +88,11 @@ public final class CountingNodes {
     }
 
     public CountingNodes() {
-        cluster.now().members().forEach(member -> storages.put(member.node(), newStorage(storages.size())));
+        this(DEFAULTS);
+    }
+
+    public CountingNodes(StorageSettings settings) {
+        cluster.now().members().forEach(member -> storages.put(member.node(), newStorage(storages.size(), settings)));
         storages.forEach((node, storage) -> peers.put(node, new PeerStorage(storage)));
         storages.forEach((node, storage) -> {
             layers.add(newReplication(node, storage));
@@ -94,12 +100,12 @@ public final class CountingNodes {
         });
     }
 
-    private LocalStorage newStorage(int seed) {
+    private LocalStorage newStorage(int seed, StorageSettings settings) {
         engines.add(new CountingEngine());
         return new LocalStorage(
                 engines.getLast(),
                 new MemoryIdentityStore(),
-                StorageSettings.defaults(StorageSettings.Durability.SYNC, 2),
+                settings,
                 new StoragePorts(
                         time,
                         new SeededRandom(seed),

@@ -90,8 +90,8 @@ public final class SimulatedRedis implements AutoCloseable {
     private static final List<String> NAMES = List.of("a", "b", "c");
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
-    private final CountingNodes replicas = new CountingNodes();
-    private final SimulatedTime time = replicas.time();
+    private final CountingNodes replicas;
+    private final SimulatedTime time;
     private final Map<String, ManagedChannel> wires = new HashMap<>();
     private final List<Server> servers = new ArrayList<>();
     private final List<Sessions> nodes = new ArrayList<>();
@@ -125,6 +125,12 @@ public final class SimulatedRedis implements AutoCloseable {
 
     /** @param redelivering the databases that the option {@code --redis-redeliver} names */
     public SimulatedRedis(Set<Integer> redelivering) {
+        this(new CountingNodes(), redelivering);
+    }
+
+    public SimulatedRedis(CountingNodes replicas, Set<Integer> redelivering) {
+        this.replicas = replicas;
+        this.time = replicas.time();
         this.redelivering = redelivering;
         buses = NAMES.stream().map(this::newBus).toList();
         for (Bus bus : buses) {

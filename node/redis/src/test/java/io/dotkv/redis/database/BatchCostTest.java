@@ -13,8 +13,10 @@ import io.dotkv.redis.session.Handler;
 import io.dotkv.redis.session.KeyPositions;
 import io.dotkv.replication.CountingNodes;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -25,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class BatchCostTest {
     private static final int CLIENTS = 50;
     private static final int ROUNDS = 8;
+    private static final int VALUE_BYTES = 30_000;
 
     /** The calls of the scripts of a BullMQ job. */
     private static final String JOB = """
@@ -94,6 +97,27 @@ class BatchCostTest {
                 .add(CommandSpec.program("job", 4, KeyPositions.counted(2), job, CommandSpec.Flag.SCRIPT));
 
         assertThat(costOf("JOB # 1 wait").events).isLessThanOrEqualTo(24);
+    }
+
+    @Test
+    void aDeleteOfSeveralKeysReadsNoValueWhileItWaitsForMemory() {
+        assertThat(readsOfADelete(4 * VALUE_BYTES)).isLessThan(2 * readsOfADelete(Integer.MAX_VALUE));
+    }
+
+    private static double readsOfADelete(long uncommittedBytes) {
+        CountingNodes nodes = new CountingNodes(CountingNodes.DEFAULTS.withUncommittedBytes(uncommittedBytes));
+        try (SimulatedRedis own = new SimulatedRedis(nodes, Set.of())) {
+            List<SessionClient> all =
+                    Stream.generate(own::client).limit(CLIENTS).toList();
+            IntStream.range(0, CLIENTS)
+                    .forEach(at -> all.get(at).expect("SET k%d %s > OK".formatted(at, "v".repeat(VALUE_BYTES))));
+            CountingNodes.Cost before = own.cost();
+            IntStream.range(0, CLIENTS).forEach(at -> all.get(at).send("DEL k%d none%1$d".formatted(at)));
+            assertThat(all.stream().map(SessionClient::read)).containsOnly("1");
+            double reads = own.cost().since(before, CLIENTS).reads();
+            System.out.println("DEL with a memory of " + uncommittedBytes + " bytes: " + reads + " reads");
+            return reads;
+        }
     }
 
     /** A new number replaces the {@code #} of each request. */

@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs the requests of one {@link CommandTask} at their replicas, one at a time. Used only by the task's thread. */
 final class CommandSteps {
+    static final String NO_ROOM = "scripts and transactions hold too much memory";
     private final Requests.Execute request;
     private final CommandTask.Shared shared;
     private final boolean mayAdd;
@@ -374,7 +375,7 @@ final class CommandSteps {
         if (command.writes()
                 && !(wholeMillis != 0 && hasJoined)
                 && !shared.programs().hasRoomFor(program)) {
-            throw new NotServedException(Refusal.Reason.OVERLOADED, "scripts and transactions hold too much memory");
+            throw new NotServedException(Refusal.Reason.OVERLOADED, NO_ROOM);
         }
         Replica replica = found.replica();
         replica.commands().beginUndoable(program, attempt.own());

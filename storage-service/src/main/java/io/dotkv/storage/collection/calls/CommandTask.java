@@ -283,11 +283,14 @@ final class CommandTask implements Task {
 
     /** Returns false if the call has been answered, or waits. */
     private boolean beginWhole(@Nullable TentativeBatch batch) {
-        switch (WholeCheck.of(request, first.state(), shards, shared.programs.holders(), batch)) {
+        switch (WholeCheck.of(request, first.state(), shards, shared.programs, batch)) {
             case WholeCheck.Runs(long nowMillis) -> {
                 steps.runAllAt(nowMillis);
                 return true;
             }
+            case WholeCheck.LacksRoom _ ->
+                answer.complete(
+                        Outcome.refused(first.state().refuseHere(Refusal.Reason.OVERLOADED, CommandSteps.NO_ROOM)));
             case WholeCheck.Waits(Blocker blocker) when waits < MAX_WHOLE_WAITS -> await(blocker);
             case WholeCheck.Waits _, WholeCheck.Declined _ ->
                 answer.complete(Outcome.done(List.of(Execution.unchanged(Allowance.NOT_WHOLE))));

@@ -12,6 +12,7 @@ import io.dotkv.storage.commit.TentativeBatch;
 import io.dotkv.storage.hold.Blocker;
 import io.dotkv.storage.hold.Holders;
 import io.dotkv.storage.hold.Holds;
+import io.dotkv.storage.program.StagedPrograms;
 import io.dotkv.storage.replica.store.DueLeaves;
 import io.dotkv.storage.replica.store.NotServedException;
 import io.dotkv.storage.shard.Shard;
@@ -36,6 +37,9 @@ final class WholeCheck {
 
     record Declined() implements Verdict {}
 
+    /** The batch has no memory for the writes yet. No row has been read, since the sender asks again and again. */
+    record LacksRoom() implements Verdict {}
+
     private WholeCheck() {}
 
     /** @param batch null unless the call is batched */
@@ -43,9 +47,10 @@ final class WholeCheck {
             Requests.Execute request,
             StorageState state,
             Collection<Shard> shards,
-            Holders holders,
+            StagedPrograms programs,
             @Nullable TentativeBatch batch) {
         List<StorageState.Found> places = new ArrayList<>(request.requests().size());
+        Holders holders = programs.holders();
         long nowMillis = 0;
         for (KeyRequest each : request.requests()) {
             if (!(each instanceof Command command)
@@ -64,6 +69,9 @@ final class WholeCheck {
             }
             places.add(found);
             nowMillis = Math.max(nowMillis, CommandSteps.commandMillis(found));
+        }
+        if (batch != null && request.requests().getFirst().writes() && !programs.hasRoomFor(batch.program())) {
+            return new LacksRoom();
         }
         for (int at = 0; at < places.size(); at++) {
             KeyRequest command = request.requests().get(at);

@@ -277,7 +277,7 @@ public final class ExchangeSession implements ClientResponseObserver<ExchangeReq
 
     private void breakOff(String why) {
         if (broken.compareAndSet(false, true)) {
-            pending.takeIf(call -> true, call -> call.abandon(Refusal.Reason.UNREACHABLE, why));
+            pending.takeAll(call -> call.abandon(Refusal.Reason.UNREACHABLE, why));
             owner.broken(this, why);
         }
     }

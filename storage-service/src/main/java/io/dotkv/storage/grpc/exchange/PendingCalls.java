@@ -4,7 +4,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,10 +73,10 @@ final class PendingCalls {
         return false;
     }
 
-    /** Takes out all such calls, and hands them over. */
-    void takeIf(Predicate<PendingCall> wanted, Consumer<PendingCall> taker) {
+    /** Takes out all calls, and hands them over. */
+    void takeAll(Consumer<PendingCall> taker) {
         forEach(call -> {
-            if (wanted.test(call) && take(call)) {
+            if (take(call)) {
                 taker.accept(call);
             }
         });

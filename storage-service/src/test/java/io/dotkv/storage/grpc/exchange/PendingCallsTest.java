@@ -43,18 +43,16 @@ class PendingCallsTest {
     }
 
     @Test
-    void onlyCallsThatAreWantedAreTaken() {
+    void allCallsAreTakenAtOnce() {
         PendingCalls calls = new PendingCalls(10);
         PendingCall early = call(100);
         PendingCall late = call(200);
         calls.add(early);
         calls.add(late);
         List<PendingCall> taken = new ArrayList<>();
-        calls.takeIf(call -> call.deadlineNanos() < 150, taken::add);
-        assertThat(taken).containsExactly(early);
-        assertThat(calls.contains(late)).isTrue();
-        calls.takeIf(call -> true, taken::add);
-        assertThat(taken).containsExactly(early, late);
+        calls.takeAll(taken::add);
+        assertThat(taken).containsExactlyInAnyOrder(early, late);
+        assertThat(calls.contains(late)).isFalse();
         assertThat(calls.count()).isZero();
     }
 
