@@ -227,12 +227,13 @@ public final class StagedPrograms implements Holders.Programs {
     }
 
     /**
-     * A first write may be large, and leaves room for small programs to end. The limits lie close together, because
-     * writes take up to twice their counted memory while they are encoded and stored.
+     * A first write may be large, and leaves room for small programs to end. A program with a few large values counts
+     * as small, or many of them could only end one at a time. The limits lie close together, because writes take up to
+     * twice their counted memory while they are encoded and stored.
      */
     private long limitOf(StagedProgram program) {
         long ownBytes = program.heldBytes();
-        if (ownBytes >= SMALL_BYTES) {
+        if (ownBytes >= Math.max(SMALL_BYTES, fullBytes / 8)) {
             return fullBytes;
         }
         return ownBytes == 0 ? fullBytes / 4 * 5 : fullBytes / 2 * 3;
