@@ -62,6 +62,12 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
     /** A call may be given up after this time, when its replica would refuse it as late. */
     private static final long OVERDUE_NANOS = Requests.Execute.LATE_NANOS + LOOK_NANOS;
 
+    /**
+     * After this time, a call with a ticket polls whether its home has been replaced although it responds. A home that
+     * hangs counts as silent by then. An earlier poll would renew its lease, for which a takeover would have to wait.
+     */
+    private static final long UNANSWERED_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
+
     /** A home that hangs is replaced within a second after its call is overdue. These looks notice that sooner. */
     private static final long QUICK_LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(15);
 
@@ -215,10 +221,7 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
             return;
         }
         Awaited call = awaited.get();
-        if (call != null
-                && nowNanos - call.sentNanos > OVERDUE_NANOS
-                && (call.hasTicket || isGone(call.replica) || followsFarHome())
-                && giveUp(call)) {
+        if (call != null && isWaitInVain(call, nowNanos - call.sentNanos) && giveUp(call)) {
             call.onSilence.run();
         }
         if (operation.holder() != 0 && nowNanos - beganNanos > LATCHED_WAIT_NANOS) {
@@ -226,6 +229,11 @@ final class PendingCommands extends RunningCoordination<CommandEffect> {
         }
         hedgeCatchUp(nowNanos);
         decide(List::of, nextLookNanos(nowNanos));
+    }
+
+    private boolean isWaitInVain(Awaited call, long waitedNanos) {
+        return waitedNanos > OVERDUE_NANOS
+                && ((call.hasTicket && waitedNanos > UNANSWERED_NANOS) || isGone(call.replica) || followsFarHome());
     }
 
     /** A call that was made just after its connection broke waits for the next connection, which may never come. */

@@ -381,6 +381,20 @@ class FenceTest {
         assertThat(run("n2", "llen")).isEqualTo(Reply.of(1));
     }
 
+    /** The home counts as silent after 1.3 s. A lease that is renewed shortly before would last until 1.65 s. */
+    @Test
+    void aCommandThatWaitsForAHomeThatHangsDoesNotRenewItsLease() {
+        start(3);
+        run("n2", "rpush a b");
+        run("n2", "rpush c");
+        c.node("n1").pause(6 * SECOND);
+        long beganNanos = c.nowNanos();
+
+        assertThat(run("n2", "lpop")).isEqualTo(Reply.text("a"));
+
+        assertThat((c.nowNanos() - beganNanos) / MILLI).isLessThan(1_600);
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"NOTHING", "NO_HANDOVER"})
     void nobodyWaitsForTheLeasesOfAHomeThatStops(Planted fault) {
